@@ -5,17 +5,16 @@ import io.ottla.common.metadata.ConfigResource;
 import io.ottla.common.metadata.MetadataImage;
 import io.ottla.common.metadata.MetadataLevel;
 import io.ottla.common.metadata.TopicImage;
-import io.ottla.common.metadata.queue.QueueDefinition;
 import io.ottla.common.metadata.queue.QueueKind;
 import io.ottla.common.metadata.settings.ClusterConfigs;
 import io.ottla.common.metadata.settings.ConfigKey;
 import io.ottla.common.metadata.settings.ConfigValue;
 import io.ottla.common.metadata.settings.ShareGroupConfigs;
 import io.ottla.common.metadata.settings.TopicConfigs;
-import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.function.Predicate;
@@ -91,16 +90,15 @@ public record ConfigEntry(String name, String value, Source source, boolean isDe
 
   /**
    * Returns only the settings that the group sets, because a default can depend on the broker. If the group has queues,
-   * the values of one of them replace the stored ones, because a request can also change a queue directly.
+   * the values of the oldest replace the stored ones, because a request can also change a queue directly.
    *
    * @param visible returns whether the caller may learn the name of a queue's dead-letter topic
    */
   static List<ConfigEntry> ofGroup(MetadataImage image, ConfigResource group, Predicate<String> visible) {
     Map<String, String> stored = image.configs(group);
     Map<String, String> values = new TreeMap<>(stored);
-    image.queues().named(group.name()).stream()
+    Optional.ofNullable(image.queues().get(group.name()))
         .filter(queue -> queue.kind() == QueueKind.QUEUE && image.level() >= MetadataLevel.RELEASE_0_3)
-        .min(Comparator.comparing(QueueDefinition::ofShareGroup).thenComparingLong(QueueDefinition::createdMs))
         .map(ShareGroupConfigs::valuesOf).ifPresent(actual -> ShareGroupConfigs.OF_QUEUES.forEach(key -> {
           String value = Objects.requireNonNull(actual.get(key.name()));
           if (!value.equals(ShareGroupConfigs.of(stored).value(key))) {

@@ -77,11 +77,16 @@ public final class AuthorizedShareGroups {
     return call(beat.group(), (groups, now) -> groups.heartbeat(beat, user, now));
   }
 
-  /** Returns this broker's groups: all of them if the caller may describe the cluster, else those it may describe. */
-  public List<ShareMessages.Listed> list() {
+  /**
+   * Returns this broker's groups: all of them if the caller may describe the cluster, else those it may describe.
+   *
+   * @param allQueues whether to include the queues that were created over HTTP and have no members. A program that does
+   *     not request share groups could mistake them for unused consumer groups.
+   */
+  public List<ShareMessages.Listed> list(boolean allQueues) {
     context.authentication().revalidate();
     boolean all = access.allows(context, DESCRIBE, ResourceType.CLUSTER, Acl.CLUSTER_NAME);
-    return coordinators.listShareGroups().stream()
+    return coordinators.listShareGroups(allQueues).stream()
         .filter(one -> all || access.allows(context, DESCRIBE, ResourceType.GROUP, one.group())).toList();
   }
 

@@ -89,15 +89,15 @@ final class LocalCoordinators {
     return led.isEmpty() ? List.of() : call(new GroupCall.ListGroups(led), () -> true);
   }
 
-  /** Returns the share groups that this broker coordinates, including the queues that have no share consumer. */
-  List<ShareMessages.Listed> listShareGroups() {
+  /** Returns the share groups that this broker coordinates; see {@link AuthorizedShareGroups#list}. */
+  List<ShareMessages.Listed> listShareGroups(boolean allQueues) {
     MetadataImage image = view.image();
     // Without the offsets topic no broker is a coordinator, so the active broker with the lowest id lists all queues.
     boolean listsAll = !router.hasTopic() && image.brokers().values().stream().filter(BrokerRegistration::active)
         .noneMatch(broker -> broker.brokerId() < view.brokerId());
     Map<String, ShareMessages.Listed> groups = new TreeMap<>();
-    image.queues().values().stream().filter(queue -> queue.kind() == QueueKind.QUEUE).map(QueueDefinition::name)
-        .filter(name -> listsAll || router.isLocal(name))
+    image.queues().values().stream().filter(queue -> allQueues ? queue.kind() == QueueKind.QUEUE : queue.ofShareGroup())
+        .map(QueueDefinition::name).filter(name -> listsAll || router.isLocal(name))
         .forEach(name -> groups.put(name, new ShareMessages.Listed(name, false)));
     List<Integer> led = router.localPartitions();
     if (!led.isEmpty()) {

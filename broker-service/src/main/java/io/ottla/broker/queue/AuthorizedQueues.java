@@ -22,10 +22,12 @@ import io.ottla.common.metadata.MetadataImage;
 import io.ottla.common.metadata.MetadataLevel;
 import io.ottla.common.metadata.queue.DeadLetterSecret;
 import io.ottla.common.metadata.queue.QueueDefinition;
+import io.ottla.common.metadata.queue.QueueImage;
 import io.ottla.common.metadata.queue.QueueKind;
 import io.ottla.common.security.AclOperation;
 import io.ottla.common.security.ResourceType;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
@@ -72,13 +74,14 @@ public final class AuthorizedQueues {
     }
     MetadataImage image = cluster.image();
     QueueDefinition queue = select(image, name);
-    if (queue == null && selectedTopic == null && kind == QueueKind.QUEUE && image.queues().containsKey(name)) {
-      throw ErrorCode.INVALID_QUERY_PARAMETER.exception("The share group " + name
-          + " has a queue for each of several topics. Select one with the query parameter 'topic'.");
-    }
     if (queue == null || queue.kind() != kind) {
       throw ErrorCode.QUEUE_NOT_FOUND.exception("The " + kind.label() + " " + name + " does not exist"
           + (selectedTopic == null ? "." : " for topic " + selectedTopic + "."));
+    }
+    if (operation == AclOperation.DELETE && selectedTopic == null && queue.ofShareGroup()
+        && image.queues().named(name).size() > 1) { // each retry would delete a further queue
+      throw ErrorCode.INVALID_QUERY_PARAMETER.exception("The share group " + name
+          + " has a queue for each of several topics. Select one with the query parameter 'topic'.");
     }
     Found found = found(queue, image);
     if (operation == AclOperation.DESCRIBE) {
@@ -114,12 +117,13 @@ public final class AuthorizedQueues {
     return found;
   }
 
-  /** Returns the queues of a kind that the caller may describe together with their topics, sorted by name. */
+  /** Returns the queues of a kind that the caller may describe together with their topics, by name and age. */
   public List<Found> list(QueueKind kind) {
     MetadataImage image = cluster.image();
     return image.queues().values().stream()
         .filter(queue -> queue.kind() == kind
             && access.allows(context, AclOperation.DESCRIBE, ResourceType.GROUP, queue.name()))
+        .sorted(Comparator.comparing(QueueDefinition::name).thenComparing(QueueImage.OLDEST_FIRST))
         .map(queue -> found(queue, image)).filter(found -> cluster.allows(AclOperation.DESCRIBE, found.topic()))
         .toList();
   }

@@ -231,9 +231,11 @@ public final class QueueAdmin {
     if (start.equals(QueueStart.RESTORE)) {
       cluster.requireLevel(MetadataLevel.RELEASE_0_3, "The start position 'restore'");
     }
-    QueueDefinition queue =
-        new QueueDefinition(name, shared.random().nextUuid(), 1, topic.id(), shared.wallClock().getAsLong(), label,
-            0, withoutTrailingZeros(offsets(topic, start)), settings, webhook);
+    // A name selects its oldest queue, which must not depend on the clocks of the brokers.
+    long createdMs = cluster.image().queues().named(name).stream().mapToLong(older -> older.createdMs() + 1)
+        .reduce(shared.wallClock().getAsLong(), Math::max);
+    QueueDefinition queue = new QueueDefinition(name, shared.random().nextUuid(), 1, topic.id(), createdMs, label,
+        0, withoutTrailingZeros(offsets(topic, start)), settings, webhook);
     return cluster.image().level() < MetadataLevel.RELEASE_0_3 ? queue
         : queue.signingWith(new Ed25519().newKeys(shared.random(), false));
   }

@@ -56,7 +56,7 @@ public final class ShareOffsets {
 
   /** Repositions some partitions. If the queue is new, the others start as the group's settings specify. */
   public void alter(String group, TopicImage topic, SortedMap<Integer, Long> offsets) {
-    admin.shareQueues().ensure(group, topic.id(), false);
+    admin.shareQueues().ensure(group, topic.id(), 0);
     admin.onTopic(topic.name()).seekPartitions(group, offsets);
   }
 

@@ -5,6 +5,7 @@ import io.ottla.common.error.ErrorCode;
 import io.ottla.common.metadata.ConfigResource;
 import io.ottla.common.metadata.MetadataImage;
 import io.ottla.common.metadata.MetadataLevel;
+import io.ottla.common.metadata.PartitionState;
 import io.ottla.common.metadata.TopicImage;
 import io.ottla.common.metadata.queue.QueueDefinition;
 import io.ottla.common.metadata.queue.QueueKind;
@@ -14,12 +15,15 @@ import io.ottla.common.metadata.settings.GroupConfigs;
 import io.ottla.common.metadata.settings.ShareGroupConfigs;
 import io.ottla.common.security.AclOperation;
 import io.ottla.common.wire.admin.AlterQueueRequest;
+import java.util.List;
 import java.util.OptionalLong;
 import java.util.UUID;
-import java.util.function.Predicate;
 
 /** Creates and deletes the queues of share groups, with the permissions of one client. Methods block. */
 public final class ShareQueues {
+  /** Limits how much of an owner's share the consumers of one group can use up. */
+  private static final int MAX_GRANTED_QUEUES = 100;
+
   private final QueueAdmin admin;
   private final AuthorizedAdmin cluster;
   private final QueueAdmin.Shared shared;
@@ -34,9 +38,10 @@ public final class ShareQueues {
    * Returns a group's queue for a topic, and creates it with the group's settings if there is none. An existing queue
    * is never changed. Requires READ on the group and the topic.
    *
-   * @param fromBeginning whether the group subscribed before the topic was created, so that all its records are new
+   * @param waitedMs how long the group has been waiting for the topic's records, which a new queue must not skip, or
+   *     {@link Long#MAX_VALUE} if the group subscribed before the topic was created
    */
-  public QueueDefinition ensure(String group, UUID topicId, boolean fromBeginning) {
+  public QueueDefinition ensure(String group, UUID topicId, long waitedMs) {
     GroupConfigs.idProblem(group).ifPresent(problem -> {
       throw ErrorCode.INVALID_REQUEST.exception(problem);
     });
@@ -50,48 +55,76 @@ public final class ShareQueues {
       MetadataImage image = cluster.image();
       QueueNames.requireNoSubscription(image, group);
       QueueDefinition queue = image.queues().get(group, topicId);
-      return queue == null ? create(image, group, cluster.topic(topicId), fromBeginning) : queue;
+      return queue == null ? create(image, group, cluster.topic(topicId), waitedMs) : queue;
     });
   }
 
-  private QueueDefinition create(MetadataImage image, String group, TopicImage topic, boolean fromBeginning) {
+  private QueueDefinition create(MetadataImage image, String group, TopicImage topic, long waitedMs) {
     QueueNames.requireUserTopic(image, topic);
     ShareGroupConfigs configs = ShareGroupConfigs.of(image.configs(ConfigResource.group(group)));
     QueueSettings settings = configs.newQueue(topic.name());
-    QueueOwner grantor = settings.deadLetterTopic() == null ? null : configs.deadLetterOwner();
-    QueueDefinition queue = admin
-        .create(group, topic, fromBeginning ? QueueStart.EARLIEST : start(configs), settings, null).forShareGroup()
+    QueueStart start = start(configs, waitedMs);
+    if (!start.equals(QueueStart.EARLIEST) && !topic.partitions().stream().allMatch(PartitionState::hasLeader)) {
+      // Waiting for the leader would delay the heartbeat, and with it the member's other topics.
+      throw ErrorCode.LEADER_NOT_AVAILABLE
+          .exception("A partition of " + topic.name() + " has no leader, so its start position is unknown.");
+    }
+    QueueOwner grantor =
+        settings.deadLetterTopic() != null && isGranted(image, group, topic) ? configs.deadLetterOwner() : null;
+    QueueDefinition queue = admin.create(group, topic, start, settings, null).forShareGroup()
         .ownedBy(grantor == null ? shared.owners().ownerFor(cluster.caller(), image) : grantor);
     return admin.store(AlterQueueRequest.Action.JOIN, new AuthorizedQueues.Found(queue, topic.name()));
   }
 
-  private QueueStart start(ShareGroupConfigs configs) {
+  /**
+   * Returns whether a new queue may use the permissions of the client that has set the group's dead-letter topic. A
+   * consumer that can also produce to the queue's topic could write any record to the dead-letter topic with them.
+   */
+  private boolean isGranted(MetadataImage image, String group, TopicImage topic) {
+    return !cluster.allows(AclOperation.WRITE, topic.name()) && image.queues().named(group).size() < MAX_GRANTED_QUEUES;
+  }
+
+  private QueueStart start(ShareGroupConfigs configs, long waitedMs) {
+    if (waitedMs == Long.MAX_VALUE
+        || configs.value(ShareGroupConfigs.OFFSET_RESET).equals(ShareGroupConfigs.EARLIEST)) {
+      return QueueStart.EARLIEST;
+    }
     OptionalLong ageMs = configs.startAgeMs();
-    return ageMs.isPresent() ? new QueueStart.AtTime(Math.max(0, shared.wallClock().getAsLong() - ageMs.getAsLong()))
-        : new QueueStart.Named(configs.value(ShareGroupConfigs.OFFSET_RESET));
+    if (ageMs.isEmpty() && waitedMs == 0) {
+      return QueueStart.LATEST;
+    }
+    long subscribedMs = Math.max(0, shared.wallClock().getAsLong() - waitedMs);
+    return new QueueStart.AtTime(Math.max(0, subscribedMs - ageMs.orElse(0)));
   }
 
   /** Deletes a group's queue for a topic, and returns whether there was one. Requires DELETE on the group. */
   public boolean delete(String group, UUID topicId) {
-    return delete(group, queue -> queue.topicId().equals(topicId)) > 0;
+    MetadataImage image = imageForDeletion(group);
+    QueueDefinition queue = image.queues().get(group, topicId);
+    if (queue == null || queue.kind() != QueueKind.QUEUE) {
+      return false;
+    }
+    admin.store(AlterQueueRequest.Action.DELETE, AuthorizedQueues.found(queue, image));
+    return true;
   }
 
-  /** Deletes the queues of a group one by one, and returns their number. Requires DELETE on the group. */
+  /**
+   * Deletes the queues of a group one by one, and returns their number. Requires DELETE on the group. If a queue was
+   * not created for the group, nothing is deleted, because a program that deletes groups need not know about queues.
+   */
   public int deleteAll(String group) {
-    return delete(group, _ -> true);
+    MetadataImage image = imageForDeletion(group);
+    List<QueueDefinition> queues = image.queues().named(group);
+    if (!queues.stream().allMatch(QueueDefinition::ofShareGroup)) {
+      throw ErrorCode.GROUP_ID_NOT_FOUND.exception("The name " + group + " was created over HTTP. Delete it there.");
+    }
+    queues.forEach(queue -> admin.store(AlterQueueRequest.Action.DELETE, AuthorizedQueues.found(queue, image)));
+    return queues.size();
   }
 
-  private int delete(String group, Predicate<QueueDefinition> selected) {
+  private MetadataImage imageForDeletion(String group) {
     cluster.requireOnGroup(AclOperation.DELETE, group);
     cluster.requireLatest();
-    MetadataImage image = cluster.image();
-    int deleted = 0;
-    for (QueueDefinition queue : image.queues().named(group)) {
-      if (queue.kind() == QueueKind.QUEUE && selected.test(queue)) {
-        admin.store(AlterQueueRequest.Action.DELETE, AuthorizedQueues.found(queue, image));
-        deleted++;
-      }
-    }
-    return deleted;
+    return cluster.image();
   }
 }

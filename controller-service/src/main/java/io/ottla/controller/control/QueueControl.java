@@ -95,12 +95,11 @@ final class QueueControl {
     }
     ShareGroupConfigs configs = ShareGroupConfigs.of(image.configs(ConfigResource.group(next.name())));
     QueueOwner grantor = next.settings().deadLetterTopic() == null ? null : configs.deadLetterOwner();
-    if (!next.settings().equals(configs.newQueue(request.topic()))
-        || (grantor != null && !grantor.equals(next.owner()))) {
+    if (!next.settings().equals(configs.newQueue(request.topic()))) {
       throw ErrorCode.INVALID_UPDATE_VERSION
           .exception("The settings of group " + next.name() + " were changed concurrently. Retry the request.");
     }
-    if (grantor == null) {
+    if (grantor == null || !grantor.equals(next.owner())) {
       requireValidOwner(image, next.owner());
     }
   }

@@ -131,7 +131,8 @@ class ShareGroupControlTest {
     assertThat(stored("a").settings().deadLetterTopic()).isEqualTo("dead");
     assertThat(stored("a").owner()).isEqualTo(owner(ADMIN));
 
-    assertThat(join("b")).as("owned by the consumer").contains(ErrorCode.INVALID_UPDATE_VERSION);
+    assertThat(join("b")).as("owned by the consumer").isEmpty();
+    assertThat(alter(DELETE, stored("b"))).isEmpty();
     assertThat(alter(JOIN, plain("b").forShareGroup().ownedBy(owner(ADMIN)))).isEmpty();
     assertThat(join("dead")).isEmpty();
     assertThat(stored("dead").settings().deadLetterTopic()).isNull();

@@ -3,6 +3,7 @@ package io.ottla.broker.group.core;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.OptionalLong;
 import java.util.SortedMap;
 import java.util.SortedSet;
 import java.util.TreeMap;
@@ -34,6 +35,8 @@ final class ShareGroup {
     int confirmedEpoch;
     int epoch;
     long lastSeenMs;
+    /** The time of the first of the consecutive heartbeats that have found a topic without a queue. */
+    OptionalLong waitingSinceMs = OptionalLong.empty();
 
     ShareMember(String id, MemberClient client, @Nullable String user, SortedSet<String> topics) {
       this.client = client;

@@ -19,9 +19,9 @@ import io.ottla.common.error.ErrorCode;
 import io.ottla.common.error.OttlaException;
 import io.ottla.common.metadata.settings.GroupConfigs;
 import io.ottla.common.metadata.settings.ShareGroupConfigs;
-import java.util.Collection;
 import java.util.List;
 import java.util.Map;
+import java.util.OptionalLong;
 import java.util.SortedSet;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -41,6 +41,8 @@ public final class ShareGroups {
   static final long LOCK_MS = 60_000;
   /** The heartbeat interval of a member that waits for the creation of a queue. */
   static final int PENDING_INTERVAL_MS = 1_000;
+  /** How long a member that this coordinator does not know is assumed to have been without a coordinator. */
+  static final long FAILOVER_MS = 300_000;
 
   private final CoordinatorContext context;
   private final Map<String, ShareGroup> groups;
@@ -57,6 +59,9 @@ public final class ShareGroups {
   /**
    * Adds, renews or removes a member, and returns its subscribed topics that exist but have no queue.
    *
+   * <p>An unknown member that lists its topics is rejected only by {@link #reply}, after their queues are created. When
+   * it joins again, it looks like a new member, and would skip the records of a topic created during the failover.
+   *
    * @param user the authenticated user that is charged for the member
    */
   public CoordinatorResult<List<MissingQueue>> heartbeat(Heartbeat beat, @Nullable String user, Now now) {
@@ -70,14 +75,35 @@ public final class ShareGroups {
         return List.of();
       }
       requireOwnName(beat.group());
+      SortedSet<String> topics = beat.topics();
+      if (beat.epoch() != JOIN && topics != null
+          && (group == null || (group.locks == 0 && !group.members.containsKey(beat.member())))) {
+        return withoutQueue(beat.group(), topics).stream()
+            .map(topic -> new MissingQueue(topic.name(), topic.id(), waitedMs(group, topic, FAILOVER_MS, now)))
+            .toList();
+      }
       ShareMember member = beat.epoch() == JOIN ? join(beat, user, now) : renew(beat, user);
       member.lastSeenMs = now.monotonicMs();
-      Collection<ShareMember> members = groupOf(beat).members.values();
-      return subscribed(member).filter(topic -> !context.topics().hasQueue(beat.group(), topic.id())).map(
-          topic -> new MissingQueue(topic.name(), topic.id(),
-              members.stream().anyMatch(one -> one.subscribedBefore(topic))))
-          .toList();
+      List<Topic> missing = withoutQueue(beat.group(), member.topics);
+      member.waitingSinceMs = missing.isEmpty() ? OptionalLong.empty()
+          : OptionalLong.of(member.waitingSinceMs.orElse(now.monotonicMs()));
+      return missing.stream()
+          .map(topic -> new MissingQueue(topic.name(), topic.id(), waitedMs(groupOf(beat), topic, 0, now))).toList();
     });
+  }
+
+  private List<Topic> withoutQueue(String group, SortedSet<String> names) {
+    return names.stream().flatMap(name -> context.topics().topic(name).stream())
+        .filter(topic -> !context.topics().hasQueue(group, topic.id())).toList();
+  }
+
+  /** See {@link MissingQueue#waitedMs}. */
+  private static long waitedMs(@Nullable ShareGroup group, Topic topic, long atLeastMs, Now now) {
+    return group == null ? atLeastMs
+        : group.members.values().stream().filter(one -> one.topics.contains(topic.name()))
+            .mapToLong(one -> one.subscribedBefore(topic) ? Long.MAX_VALUE
+                : now.monotonicMs() - one.waitingSinceMs.orElse(now.monotonicMs()))
+            .reduce(atLeastMs, Math::max);
   }
 
   private static void validate(Heartbeat beat) {
@@ -157,6 +183,7 @@ public final class ShareGroups {
     memory.add(Kind.CONSUMERS, next.user, Math.min(oldBytes, next.bytes));
     subscribed(next).filter(topic -> old == null || !old.subscribedBefore(topic))
         .forEach(topic -> next.firstIds.put(topic.name(), topic.id()));
+    next.waitingSinceMs = old == null ? OptionalLong.empty() : old.waitingSinceMs;
     group.memberBytes += growth;
     group.members.put(id, next);
     group.bumpEpoch();

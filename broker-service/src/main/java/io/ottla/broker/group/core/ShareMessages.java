@@ -24,9 +24,10 @@ public final class ShareMessages {
   /**
    * A subscribed topic without a queue.
    *
-   * @param isNew whether the topic was created after a member had subscribed to its name
+   * @param waitedMs how long the group may have been waiting for the topic's records, or {@link Long#MAX_VALUE} if the
+   *     topic was created after a member had subscribed to its name
    */
-  public record MissingQueue(String topic, UUID topicId, boolean isNew) {}
+  public record MissingQueue(String topic, UUID topicId, long waitedMs) {}
 
   /** @param assignment the topics whose partitions the member consumes, or null if its client knows them */
   public record Reply(int epoch, int intervalMs, @Nullable List<Topics.Topic> assignment) {}

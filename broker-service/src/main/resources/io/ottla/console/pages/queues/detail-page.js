@@ -83,11 +83,6 @@ export class DetailPage extends Page {
     return this.#isMissing ? undefined : this.#queue.value;
   }
 
-  /** Whether the name belongs to the queues of several topics, and the URL selects none. */
-  get isAmbiguous() {
-    return this.#queue.error instanceof ApiError && this.#queue.error.status === 422;
-  }
-
   get #isMissing() {
     return this.#queue.error instanceof ApiError && this.#queue.error.status === 404;
   }
@@ -236,6 +231,6 @@ export class DetailPage extends Page {
       ${queue && this.#may.value?.delete_group ? html`<button @click=${() => this.#delete(queue)}>Delete ${noun}</button>` : nothing}`,
     })}
     ${this.siblings()}
-    ${this.isAmbiguous ? empty('Select a topic', 'This share group has one queue for each topic that it reads.') : loaded(this.#queue, (value) => this.#content(value))}`;
+    ${loaded(this.#queue, (value) => this.#content(value))}`;
   }
 }

@@ -43,7 +43,7 @@ export default class QueuePage extends DetailPage {
   }
 
   get #isOfShareGroup() {
-    return Boolean(this.address.share_group || this.isAmbiguous || this.queue?.share_group || this.queue?.members);
+    return Boolean(this.address.share_group || this.queue?.share_group || this.queue?.members);
   }
 
   ownParts = (/** @type {Queue} */ queue) => ({ badge: queueBadges(queue), cards: membersCard(queue) });

@@ -100,7 +100,7 @@ class ShareGroupsTest extends GroupFixture {
   void aTopicIsAssignedOnlyOnceItsQueueExists() {
     configs = Map.of("share.session.timeout.ms", "60000", "share.heartbeat.interval.ms", "15000");
     Heartbeat join = beat("a", 0, "orders", "unknown");
-    assertThat(accepted(send(join))).containsExactly(new MissingQueue("orders", new UUID(0, 1), false));
+    assertThat(accepted(send(join))).containsExactly(new MissingQueue("orders", new UUID(0, 1), 0));
     Reply waiting = accepted(share().reply(join));
     assertThat(waiting).isEqualTo(new Reply(1, ShareGroups.PENDING_INTERVAL_MS, List.of()));
 
@@ -133,9 +133,31 @@ class ShareGroupsTest extends GroupFixture {
     int epoch = complete(beat("a", 0, "orders", "later")).epoch();
     topics = topics.with("later", 2, 1).with("orders", 3, 1).with("old", 4, 1);
 
-    assertThat(accepted(send(beat("b", 0, "later")))).extracting(MissingQueue::isNew).containsExactly(true);
-    assertThat(accepted(send(beat("a", epoch, "later", "old", "orders")))).extracting(MissingQueue::isNew)
-        .containsExactly(true, false, true);
+    assertThat(accepted(send(beat("b", 0, "later")))).extracting(MissingQueue::waitedMs)
+        .containsExactly(Long.MAX_VALUE);
+    assertThat(accepted(send(beat("a", epoch, "later", "old", "orders")))).extracting(MissingQueue::waitedMs)
+        .containsExactly(Long.MAX_VALUE, 0L, Long.MAX_VALUE);
+  }
+
+  @Test
+  void aQueueWhoseCreationWasDeferredStartsAtTheFirstSubscription() {
+    accepted(send(beat("a", 0, "orders")));
+    nowMs += 7_000;
+
+    assertThat(accepted(send(beat("b", 0, "orders")))).extracting(MissingQueue::waitedMs).containsExactly(7_000L);
+  }
+
+  @Test
+  void aTopicThatIsCreatedDuringAFailoverGetsItsQueueBeforeTheMemberJoinsAgain() {
+    Heartbeat resent = beat("a", complete(beat("a", 0, "orders", "later")).epoch(), "orders", "later");
+    failOver();
+    topics = topics.with("later", 2, 1);
+
+    assertThat(accepted(send(resent)))
+        .containsExactly(new MissingQueue("later", new UUID(0, 2), ShareGroups.FAILOVER_MS));
+    assertThat(refused(share().reply(resent))).isEqualTo(ErrorCode.UNKNOWN_MEMBER_ID);
+    accepted(share().lock(GROUP, false, user, now()));
+    assertThat(refused(send(resent))).as("during a deletion").isEqualTo(ErrorCode.UNKNOWN_MEMBER_ID);
   }
 
   @Test

@@ -29,7 +29,9 @@ import io.ottla.common.metadata.ConfigResource;
 import io.ottla.common.metadata.MetadataLevel;
 import io.ottla.common.metadata.MetadataRecord;
 import io.ottla.common.metadata.PartitionState;
+import io.ottla.common.metadata.queue.QueueOwner;
 import io.ottla.common.metadata.settings.ClusterConfigs;
+import io.ottla.common.metadata.settings.ShareGroupConfigs;
 import io.ottla.common.security.AclOperation;
 import io.ottla.common.security.Caller;
 import io.ottla.common.security.ResourceType;
@@ -38,6 +40,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.UUID;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.apache.kafka.common.message.AlterShareGroupOffsetsRequestData;
 import org.apache.kafka.common.message.AlterShareGroupOffsetsRequestData.AlterShareGroupOffsetsRequestPartition;
@@ -203,8 +206,10 @@ class ShareGroupApisTest {
   void aQueueIsListedOnlyToClientsThatKnowGroupTypes() throws Exception {
     json(http("PUT", QUEUE, "{'topic':'work'}"));
     json(http("PUT", "/subscriptions/hook", "{'topic':'work','url':'http://127.0.0.1:8000/','start':'latest'}"));
-    assertThat(list(5)).containsExactly("jobs share Empty");
+    assertThat(list(5)).isEmpty();
+    assertThat(list(5, "share")).containsExactly("jobs share Empty");
     heartbeat(0, "work");
+    assertThat(list(5)).containsExactly("jobs share Stable");
     assertThat(list(5, "Share")).containsExactly("jobs share Stable");
     assertThat(list(5, "consumer", "classic")).isEmpty();
     assertThat(list(4)).isEmpty();
@@ -213,7 +218,50 @@ class ShareGroupApisTest {
     heartbeat(-1);
     server.cluster.change(
         List.of(new MetadataRecord.ConfigRecord(ConfigResource.CLUSTER, ClusterConfigs.OFFSETS_TOPIC_ID, null)));
-    assertThat(list(5)).as("without an offsets topic").containsExactly("jobs share Empty");
+    assertThat(list(5, "share")).as("without an offsets topic").containsExactly("jobs share Empty");
+  }
+
+  @Test
+  void deletingGroupsSparesAQueueThatWasCreatedOverHttp() throws Exception {
+    json(http("PUT", QUEUE, "{'topic':'work'}"));
+    assertThat(delete()).containsExactly(Errors.GROUP_ID_NOT_FOUND);
+    assertThat(alter("b1", 0, 0)).isEmpty();
+    assertThat(delete()).containsExactly(Errors.GROUP_ID_NOT_FOUND);
+    assertThat(server.cluster.image().queues().values()).hasSize(2);
+  }
+
+  private void grantDeadLettersToBob() {
+    ConfigResource group = ConfigResource.group(GROUP);
+    server.cluster.change(List.of(
+        new MetadataRecord.ConfigRecord(group, ShareGroupConfigs.DEAD_LETTER_TOPIC.name(), "dead"),
+        new MetadataRecord.ConfigRecord(group, ShareGroupConfigs.OWNER,
+            QueueOwner.of(Caller.user("admin", "127.0.0.1"), server.cluster.image().security()).text())));
+    allow(READ, ResourceType.GROUP, GROUP);
+    allow(READ, ResourceType.TOPIC, "*");
+    user = "bob";
+  }
+
+  @Test
+  void aConsumerCannotWriteItsOwnRecordsToTheDeadLetterTopicAsAnotherOwner() throws Exception {
+    grantDeadLettersToBob();
+    createTopic("own");
+    allow(AclOperation.WRITE, ResourceType.TOPIC, "own");
+    assertThat(errors(heartbeat(0, "work", "own"))).isEmpty();
+
+    assertThat(json(http("GET", QUEUE + "?topic=work", "")).path("owner").asText()).isEqualTo("User:admin");
+    assertThat(json(http("GET", QUEUE + "?topic=own", "")).path("blocked_reason").asText())
+        .contains("User:bob lacks WRITE on the dead-letter topic");
+  }
+
+  @Test
+  void consumersCannotUseUpTheShareOfTheDeadLetterOwner() {
+    grantDeadLettersToBob();
+    String[] topics = IntStream.range(0, 101).mapToObj(number -> "t" + number).toArray(String[]::new);
+    Stream.of(topics).forEach(this::createTopic);
+    assertThat(errors(heartbeat(0, topics))).isEmpty();
+
+    assertThat(server.cluster.image().queues().values()).extracting("owner.principal").hasSize(101)
+        .containsOnlyOnce("User:bob");
   }
 
   @Test

@@ -39,7 +39,7 @@ class ShareQueuesApiTest {
   }
 
   private QueueDefinition join(String group, String topic) {
-    return shares.ensure(group, id(topic), false);
+    return shares.ensure(group, id(topic), 0);
   }
 
   private void set(String group, String name, String value) {
@@ -54,12 +54,38 @@ class ShareQueuesApiTest {
     set("all", "share.auto.offset.reset", "by_duration:P100000D");
 
     assertThat(List.of(join("g", "work"), join("earliest", "work"), join("recent", "work"), join("all", "work"),
-        shares.ensure("waiting", id("work"), true))).extracting(queue -> queue.startOffset(0))
+        shares.ensure("waiting", id("work"), Long.MAX_VALUE))).extracting(queue -> queue.startOffset(0))
         .containsExactly(3L, 0L, 3L, 0L, 0L);
     QueueDefinition first = join("g", "work");
     append(cluster, 1);
-    assertThat(shares.ensure("g", id("work"), true)).isEqualTo(first);
+    assertThat(shares.ensure("g", id("work"), Long.MAX_VALUE)).isEqualTo(first);
     assertThat(first.startOffset(1)).as("a partition that is added later").isZero();
+  }
+
+  @Test
+  void aQueueIncludesTheRecordsThatTheGroupHasWaitedFor() {
+    append(cluster, 3);
+    long ageMs = join("g", "work").createdMs() - FakeCluster.ARRIVAL;
+
+    assertThat(shares.ensure("waited", id("work"), Math.max(0, ageMs) + 3_600_000).startOffset(0)).isZero();
+  }
+
+  @Test
+  void aJoinDoesNotWaitForTheLeaderOfAPartition() {
+    assertThatThrownBy(() -> join("g", "orders")).hasMessageContaining("so its start position is unknown");
+    set("g", "share.auto.offset.reset", "earliest");
+    assertThat(join("g", "orders").start()).isEqualTo("earliest");
+  }
+
+  @ParameterizedTest
+  @CsvSource({"work,dead", "dead,work"})
+  void aNameSelectsItsOldestQueue(String first, String second) throws Exception {
+    join("g", first);
+    join("g", second);
+
+    assertThat(json(ApiServer.get("/queues/g")).path("topic").asText()).isEqualTo(first);
+    assertThat(json(ApiServer.get("/queues")).findValuesAsText("topic")).as("the order of a restore")
+        .containsExactly(first, second);
   }
 
   @Test
@@ -89,7 +115,7 @@ class ShareQueuesApiTest {
     QueueDefinition before = cluster.image().queues().get("jobs");
     append(cluster, 1);
 
-    assertThat(shares.ensure("jobs", id("orders"), true).settings().deadLetterTopic()).isNull();
+    assertThat(shares.ensure("jobs", id("orders"), Long.MAX_VALUE).settings().deadLetterTopic()).isNull();
     assertThat(join("jobs", "work")).isEqualTo(before);
     assertThat(outcome(send("PUT", "/queues/jobs", "{'topic':'orders'}"))).isEqualTo("200");
     assertThat(cluster.image().queues().get("jobs")).isEqualTo(before);
@@ -97,7 +123,8 @@ class ShareQueuesApiTest {
   }
 
   @ParameterizedTest
-  @CsvSource(delimiter = '|', value = {"a/b c\\ä|a%2Fb%20c%5C%C3%A4", "a;b%?#|a%3Bb%25%3F%23", "/../x|%2F..%2Fx"})
+  @CsvSource(delimiter = '|', value = {"a/b c\\ä|a%2Fb%20c%5C%C3%A4", "a;b%?#|a%3Bb%25%3F%23", "/../x|%2F..%2Fx",
+      "q/receive|q%2Freceive", "..|%2E%2E"})
   void anyGroupIdCanBeDescribedSavedAndRestored(String group, String path) throws Exception {
     assertThat(outcome(send("PUT", "/queues/" + path, "{'topic':'work'}"))).startsWith("422/");
     assertThat(outcome(send("PUT", "/queues/" + path + "?share_group=true", "{'topic':'work'}"))).isEqualTo("201");
@@ -120,7 +147,7 @@ class ShareQueuesApiTest {
     assertThatThrownBy(() -> join("hook", "dead")).hasMessageContaining("belongs to a subscription");
     assertThatThrownBy(() -> join("readers", "work")).hasMessageContaining("belongs to a consumer group");
     assertThat(outcome(send("PUT", "/queues/hook?share_group=true", "{'topic':'dead'}"))).isEqualTo("409/40902");
-    assertThat(shares.deleteAll("hook")).isZero();
+    assertThatThrownBy(() -> shares.deleteAll("hook")).hasMessageContaining("was created over HTTP");
   }
 
   @Test

@@ -14,6 +14,9 @@ import org.pcollections.TreePMap;
 public final class QueueImage {
   public static final QueueImage EMPTY =
       new QueueImage(TreePMap.empty(Comparator.comparing(Key::name).thenComparing(Key::topicId)));
+  /** The order in which the queues of a name were created. A queue that is not of a share group is always first. */
+  public static final Comparator<QueueDefinition> OLDEST_FIRST =
+      Comparator.comparing(QueueDefinition::ofShareGroup).thenComparingLong(QueueDefinition::createdMs);
   private static final UUID LOWEST = new UUID(Long.MIN_VALUE, Long.MIN_VALUE);
   private static final UUID HIGHEST = new UUID(Long.MAX_VALUE, Long.MAX_VALUE);
 
@@ -49,13 +52,11 @@ public final class QueueImage {
   }
 
   /**
-   * Returns the queue that a name selects without a topic, or null if there is none. Among several, that is the queue
-   * which was not created for a share group, so that a share consumer cannot take the name from its workers.
+   * Returns the queue that a name selects without a topic, or null if there is none. Among several, that is the oldest
+   * queue, so that a share consumer of another topic cannot take the name from its workers.
    */
   public @Nullable QueueDefinition get(String name) {
-    List<QueueDefinition> named = named(name);
-    return named.size() == 1 ? named.getFirst()
-        : named.stream().filter(queue -> !queue.ofShareGroup()).findFirst().orElse(null);
+    return named(name).stream().min(OLDEST_FIRST).orElse(null);
   }
 
   /** Returns the latest revision of a queue, or null if the queue was deleted. */

@@ -11,8 +11,8 @@ import org.springframework.web.bind.annotation.PutMapping;
  */
 public final class QueueTopic {
   public static final String PARAMETER = "topic";
-  public static final String DESCRIPTION = "Selects the queue for this topic. Needed only if the name belongs to a "
-      + "share group that reads several topics.";
+  public static final String DESCRIPTION = "Selects the queue for this topic. Without it, the name of a share group "
+      + "that reads several topics selects its oldest queue.";
 
   private QueueTopic() {
   }

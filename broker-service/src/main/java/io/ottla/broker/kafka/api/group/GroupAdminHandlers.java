@@ -84,7 +84,7 @@ final class GroupAdminHandlers {
       if (call.version() >= LIST_WITH_TYPES && (types.isEmpty() || types.contains(ShareGroupHandlers.TYPE))) {
         // Concurrent creations can give a queue the name of a consumer group, which then keeps it.
         Set<String> taken = found.stream().map(Summary::group).collect(Collectors.toSet());
-        shareGroups.list(call).stream().filter(one -> !taken.contains(one.groupId())
+        shareGroups.list(call, !types.isEmpty()).stream().filter(one -> !taken.contains(one.groupId())
             && (states.isEmpty() || states.contains(one.groupState().toLowerCase(Locale.ROOT))))
             .forEach(response.groups()::add);
       }

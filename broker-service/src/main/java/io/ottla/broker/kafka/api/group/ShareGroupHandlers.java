@@ -92,7 +92,7 @@ final class ShareGroupHandlers {
         return;
       }
       try {
-        queues.forClient(call.context()).shareQueues().ensure(group, one.topicId(), one.isNew());
+        queues.forClient(call.context()).shareQueues().ensure(group, one.topicId(), one.waitedMs());
       } catch (OttlaException e) {
         if (PERMANENT.contains(e.code())) {
           throw e;
@@ -157,12 +157,12 @@ final class ShareGroupHandlers {
     return hasMembers ? "Stable" : "Empty";
   }
 
-  /** Returns the share groups that this broker coordinates. */
-  List<ListedGroup> list(KafkaCall call) {
+  /** Returns the share groups that this broker coordinates; see {@link AuthorizedShareGroups#list}. */
+  List<ListedGroup> list(KafkaCall call, boolean allQueues) {
     if (!groupFacade.hasShareGroups()) {
       return List.of();
     }
-    List<ShareMessages.Listed> found = groupFacade.forShareClient(call.context()).list();
+    List<ShareMessages.Listed> found = groupFacade.forShareClient(call.context()).list(allQueues);
     call.memory().addUpToAll(ENTRY_BYTES * found.size());
     return found.stream().map(one -> new ListedGroup().setGroupId(one.group()).setProtocolType(TYPE).setGroupType(TYPE)
         .setGroupState(state(one.hasMembers()))).toList();
