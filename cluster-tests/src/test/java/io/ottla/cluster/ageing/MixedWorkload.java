@@ -117,8 +117,7 @@ final class MixedWorkload implements AutoCloseable {
 
   /** Returns the groups and transactional ids that have not expired yet. */
   List<String> expiringClients() throws Exception {
-    return Stream.concat(admin.listGroups().all().get().stream()
-        .filter(group -> !group.protocol().equals("share")).map(group -> group.groupId()), // queues never expire
+    return Stream.concat(admin.listGroups().all().get().stream().map(group -> group.groupId()),
         admin.listTransactions().all().get().stream().map(transaction -> transaction.transactionalId())).toList();
   }
 
