@@ -86,7 +86,7 @@ final class Deliveries {
   /** Settles an available record that does not match the filter. */
   void settleFiltered(Entry entry) {
     partition.unlink(entry);
-    partition.countFiltered(1);
+    partition.countFiltered(entry.offset, 1);
     queue.markDeliverable(); // the partition's next record may be cached
   }
 

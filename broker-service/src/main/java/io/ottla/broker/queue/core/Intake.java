@@ -53,7 +53,7 @@ final class Intake {
       LongBinaryOperator removed) {
     partition.countGap(offset, admitted, misses == 0 ? removed : (from, to) -> removed.applyAsLong(from, to) - misses);
     if (misses > 0) {
-      partition.countFiltered(misses);
+      partition.countFiltered(admitted ? offset : RunningTotal.IN_HEADER, misses);
       filtered = true;
     }
   }

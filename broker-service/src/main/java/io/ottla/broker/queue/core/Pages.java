@@ -10,7 +10,7 @@ import java.util.NavigableMap;
 import java.util.SortedSet;
 import java.util.TreeSet;
 import java.util.UUID;
-import java.util.function.LongUnaryOperator;
+import java.util.function.LongFunction;
 
 /**
  * Maps the entries of one partition to the keys of a compacted topic. Entries are stored in pages of consecutive
@@ -61,9 +61,10 @@ final class Pages {
   /**
    * Adds a record for each changed page, in offset order.
    *
-   * @param lost returns the total of lost records to store in the page that ends with an offset
+   * @param totals returns the totals to store in the page that ends with an offset
    */
-  void writeChanged(int generation, NavigableMap<Long, Entry> entries, LongUnaryOperator lost, List<StateRecord> out) {
+  void writeChanged(int generation, NavigableMap<Long, Entry> entries, LongFunction<QueueRecordFormat.Totals> totals,
+      List<StateRecord> out) {
     for (long first : changed) {
       Collection<Entry> page = List.copyOf(entries.subMap(first, first + OFFSETS).values());
       Integer slot = page.isEmpty() ? slotsByFirstOffset.remove(first)
@@ -72,7 +73,7 @@ final class Pages {
         occupied.set(slot, !page.isEmpty());
         slots = Math.max(slots, slot + 1);
         out.add(new StateRecord(key(slot),
-            QueueRecordFormat.page(generation, first, page, lost.applyAsLong(first + OFFSETS - 1))));
+            QueueRecordFormat.page(generation, first, page, totals.apply(first + OFFSETS - 1))));
       }
     }
     changed.clear();

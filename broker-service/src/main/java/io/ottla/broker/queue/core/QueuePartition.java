@@ -203,18 +203,18 @@ public final class QueuePartition {
    */
   void countGap(long offset, boolean admitted, LongBinaryOperator removed) {
     if (next < offset) {
-      lose(admitted ? offset : Losses.IN_HEADER, removed.applyAsLong(next, offset));
+      lose(admitted ? offset : RunningTotal.IN_HEADER, removed.applyAsLong(next, offset));
     }
   }
 
-  /** Counts records that the caller settles because they do not match the filter. */
-  void countFiltered(long count) {
-    stored.addDiscarded(count, 0);
+  /** Counts non-matching records that the caller settles. See {@link RunningTotal#add} for the position. */
+  void countFiltered(long position, long count) {
+    stored.addFiltered(position, count);
     queue.changed(this);
   }
 
   void countCancelled() {
-    stored.addDiscarded(0, 1);
+    stored.addCancelled();
   }
 
   void countDead() {
@@ -262,7 +262,7 @@ public final class QueuePartition {
   public void trim(long logStartOffset) {
     forget(0, logStartOffset);
     if (!Copies.areIn(number)) {
-      lose(Losses.IN_HEADER, logStartOffset - next);
+      lose(RunningTotal.IN_HEADER, logStartOffset - next);
       advanceTo(logStartOffset);
     }
   }

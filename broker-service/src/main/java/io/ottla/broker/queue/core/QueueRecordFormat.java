@@ -15,9 +15,8 @@ import java.util.UUID;
  * <pre>
  *  type         key                     value, version 1
  *  -----------  ----------------------  ---------------------------------------------------------------------
- *  1 partition  queue, partition        generation, next offset, dead records, [lost records,
- *                                       [filtered records, cancelled records]]
- *  2 page       queue, partition, slot  generation, first offset, list of entries, [lost records]
+ *  1 partition  queue, partition        generation, next offset, dead records, totals
+ *  2 page       queue, partition, slot  generation, first offset, list of entries, totals
  *  3 redrive    queue                   topic id, list of offsets, request id, redriven, missing, more
  *  4 failure    queue                   time, status or -1, error
  *  5 to 7       queue                   see {@link LetterLedger}
@@ -25,6 +24,7 @@ import java.util.UUID;
  * 10 seeks      queue                   discarded, list of generations, generation of the other partitions and of
  *                                       the copies, list of start offsets; from metadata level 4
  *
+ *  totals       [lost records, [filtered records, cancelled records]]
  *  entry        offset - first offset, deliveries, holder, and one of:
  *               0 (available) | 1 (delayed), until | 2 (leased), until, length | 3 (dying), rejected, reason
  *               [4 to 7 mean the same, followed by the partition and the offset of the entry's dead letter]
@@ -73,15 +73,26 @@ public final class QueueRecordFormat {
     return in;
   }
 
-  static byte[] header(int generation, long next, long dead, long lost, long filtered, long cancelled) {
-    RecordWriter out = value().number(generation).number(next).number(dead);
-    if (filtered > 0 || cancelled > 0) {
-      return out.number(lost).number(filtered).number(cancelled).bytes();
+  /** The {@link RunningTotal}s at the end of a header or a page. Trailing zeros are not stored. */
+  record Totals(long lost, long filtered, long cancelled) {
+    static Totals read(RecordReader in) {
+      long lost = in.hasMore() ? in.number() : 0;
+      return in.hasMore() ? new Totals(lost, in.number(), in.number()) : new Totals(lost, 0, 0);
     }
-    return (lost > 0 ? out.number(lost) : out).bytes();
+
+    private RecordWriter write(RecordWriter out) {
+      if (filtered > 0 || cancelled > 0) {
+        return out.number(lost).number(filtered).number(cancelled);
+      }
+      return lost > 0 ? out.number(lost) : out;
+    }
   }
 
-  static byte[] page(int generation, long first, Collection<Entry> entries, long lost) {
+  static byte[] header(int generation, long next, long dead, Totals totals) {
+    return totals.write(value().number(generation).number(next).number(dead)).bytes();
+  }
+
+  static byte[] page(int generation, long first, Collection<Entry> entries, Totals totals) {
     RecordWriter out = value().number(generation).number(first).number(entries.size());
     String reason = "";
     for (Entry entry : entries) {
@@ -104,7 +115,7 @@ public final class QueueRecordFormat {
         out.number(entry.key());
       }
     }
-    return (lost > 0 ? out.number(lost) : out).bytes();
+    return totals.write(out).bytes();
   }
 
   /** Reads the entries of a page, which follow its generation and first offset. */

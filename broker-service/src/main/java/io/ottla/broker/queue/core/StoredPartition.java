@@ -2,19 +2,20 @@ package io.ottla.broker.queue.core;
 
 import io.ottla.broker.coordinator.core.RecordReader;
 import io.ottla.broker.coordinator.core.StateRecord;
+import io.ottla.broker.queue.core.QueueRecordFormat.Totals;
 import java.util.List;
 import java.util.NavigableMap;
 import java.util.UUID;
-import java.util.function.LongUnaryOperator;
+import java.util.function.LongFunction;
 
-/** The stored form of a {@link QueuePartition}: a header, {@link Pages} of entries, and their {@link Losses}. */
+/** The stored form of a {@link QueuePartition}: a header, {@link Pages} of entries, and {@link RunningTotal}s. */
 final class StoredPartition {
   private final UUID queueId;
   private final int number;
   private final Pages pages;
-  private final Losses losses = new Losses();
-  private long filtered;
-  private long cancelled;
+  private final RunningTotal losses = new RunningTotal();
+  private final RunningTotal filtered = new RunningTotal();
+  private final RunningTotal cancelled = new RunningTotal();
   private boolean headerChanged;
 
   record Header(int generation, long next, long dead) {}
@@ -29,24 +30,28 @@ final class StoredPartition {
     return losses.total();
   }
 
-  /** See {@link Losses#add}. */
+  /** See {@link RunningTotal#add}. */
   void addLost(long position, long count) {
     losses.add(position, count);
     headerChanged = true;
   }
 
   long filtered() {
-    return filtered;
+    return filtered.total();
   }
 
   long cancelled() {
-    return cancelled;
+    return cancelled.total();
   }
 
-  /** Adds to the running totals. Only the header stores them, so a failover can omit the last operation's share. */
-  void addDiscarded(long moreFiltered, long moreCancelled) {
-    filtered += moreFiltered;
-    cancelled += moreCancelled;
+  void addFiltered(long position, long count) {
+    filtered.add(position, count);
+    headerChanged = true;
+  }
+
+  /** A failover can omit a cancellation from the total only if its request has not succeeded. */
+  void addCancelled() {
+    cancelled.add(RunningTotal.IN_HEADER, 1);
     headerChanged = true;
   }
 
@@ -67,14 +72,14 @@ final class StoredPartition {
    * offset has not passed a record whose entry is lost.
    */
   void writeChanges(Header header, NavigableMap<Long, Entry> entries, boolean withLosses, List<StateRecord> out) {
-    LongUnaryOperator lostUpTo = lastOffset -> {
+    LongFunction<Totals> totalsUpTo = lastOffset -> {
       long lost = losses.writeUpTo(lastOffset);
-      return withLosses ? lost : 0;
+      return new Totals(withLosses ? lost : 0, filtered.writeUpTo(lastOffset), cancelled.writeUpTo(lastOffset));
     };
-    pages.writeChanged(header.generation(), entries, lostUpTo, out);
+    pages.writeChanged(header.generation(), entries, totalsUpTo, out);
     if (headerChanged) {
       out.add(new StateRecord(headerKey(), QueueRecordFormat.header(header.generation(), header.next(), header.dead(),
-          lostUpTo.applyAsLong(Losses.IN_HEADER), filtered, cancelled)));
+          totalsUpTo.apply(RunningTotal.IN_HEADER))));
       headerChanged = false;
     }
   }
@@ -90,19 +95,22 @@ final class StoredPartition {
 
   Header restoreHeader(RecordReader in) {
     Header header = new Header(in.natural(), in.number(), in.number());
-    losses.restore(in.hasMore() ? in.number() : 0);
-    if (in.hasMore()) {
-      filtered = in.number();
-      cancelled = in.number();
-    }
+    restoreTotals(in);
     return header;
+  }
+
+  private void restoreTotals(RecordReader in) {
+    Totals totals = Totals.read(in);
+    losses.restore(totals.lost());
+    filtered.restore(totals.filtered());
+    cancelled.restore(totals.cancelled());
   }
 
   /** Reads a page after its generation. Returns its entries, or none unless that is the current generation. */
   List<Entry> restorePage(int slot, RecordReader in, boolean current) {
     long first = in.number();
     List<Entry> stored = QueueRecordFormat.entries(in, first);
-    losses.restore(in.hasMore() ? in.number() : 0);
+    restoreTotals(in);
     pages.restore(slot, first, current && !stored.isEmpty());
     return current ? stored : List.of();
   }

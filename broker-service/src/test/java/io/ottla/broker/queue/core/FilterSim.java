@@ -119,6 +119,8 @@ final class FilterSim {
     }
     long mayBeFiltered = count(one -> one.kind != Kind.BOTH && one.kind != Kind.UNKNOWN && one.deadLetter == null);
     check(counts.filtered() <= mayBeFiltered, "too many records are counted as filtered");
+    check(counts.filtered() >= count(one -> !one.removed && one.kind == Kind.NEITHER),
+        "too few records are counted as filtered");
     check(counts.lost() <= count(one -> one.removed), "too many records are counted as lost");
     check(counts.lost() >= count(one -> one.removed && one.kind == Kind.BOTH && !one.ackSent && one.deadLetter == null),
         "too few records are counted as lost");

@@ -65,10 +65,17 @@ class QueueRecordGoldenTest {
     QueueState discarding = restore(List.of(), MetadataLevel.RELEASE_0_3);
     discarding.partition(NUMBER).admit(33, 0, NOW);
     discarding.takeChanges();
-    discarding.partition(NUMBER).countFiltered(5);
+    discarding.partition(NUMBER).countFiltered(RunningTotal.IN_HEADER, 5);
     RecordAction.CANCEL.apply(discarding, NUMBER, 33, NOW);
     assertThat(restore(stored(golden, "discarded ", discarding.takeChanges()), MetadataLevel.RELEASE_0_3)
         .counts(NUMBER, 34)).isEqualTo(new QueueCounts(0, 0, 0, 0, 0, 0, 5, 1, 0));
+    QueueState filtering = restore(List.of(), MetadataLevel.RELEASE_0_3);
+    filtering.takeChanges();
+    filtering.partition(NUMBER).countFiltered(33, 5);
+    filtering.partition(NUMBER).admit(33, 0, NOW);
+    // A failover has kept the page, but not the header.
+    assertThat(restore(stored(golden, "filtered ", filtering.takeChanges()).subList(0, 1), MetadataLevel.RELEASE_0_3)
+        .counts(NUMBER, 34).filtered()).isEqualTo(5);
     QueueState restarted = restarted(List.of());
     assertThat(restarted(stored(golden, "restarted ", restarted.takeChanges())).takeChanges()).isEmpty();
     stored(golden, "restarted tombstone ", restarted.tombstones());

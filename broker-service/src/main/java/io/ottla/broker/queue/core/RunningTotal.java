@@ -5,12 +5,12 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 
 /**
- * The running total of the lost records of one partition. A failover can keep any prefix of an operation's state
- * records, so a separate record for the total would count some losses twice or never. Instead, each page and the header
- * store the total of the losses that they and the earlier records make final, and the highest stored total applies.
+ * A counter of one partition's records, such as the lost ones. A failover can keep any prefix of an operation's state
+ * records, so a separate record for the total would count some records twice or never. Instead, each page and the
+ * header store the total that they and the earlier state records make final, and the highest stored total applies.
  */
-final class Losses {
-  /** The position of the losses that only the header makes final, because it is written after all pages. */
+final class RunningTotal {
+  /** The position of the counts that only the header makes final, because it is written after all pages. */
   static final long IN_HEADER = Long.MAX_VALUE;
 
   private final NavigableMap<Long, Long> unwritten = new TreeMap<>();
@@ -21,7 +21,7 @@ final class Losses {
     return total;
   }
 
-  /** @param offset an offset in the page whose change makes the loss final, or {@link #IN_HEADER} */
+  /** @param offset an offset in the page whose change makes the count final, or {@link #IN_HEADER} */
   void add(long offset, long count) {
     unwritten.merge(offset, count, Long::sum);
     total += count;
