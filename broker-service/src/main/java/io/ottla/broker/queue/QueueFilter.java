@@ -14,6 +14,7 @@ import io.ottla.common.metadata.QuorumRecovery;
 import io.ottla.common.metadata.queue.QueueDefinition;
 import io.ottla.common.metadata.queue.Webhook;
 import io.ottla.common.record.PackedRecords;
+import io.ottla.common.security.access.Audit;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
@@ -21,6 +22,8 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * Evaluates the filter of one queue on the results of its reads, outside the store's lock. It also schedules the
@@ -28,11 +31,14 @@ import org.jspecify.annotations.Nullable;
  * that non-matching records neither count as a backlog nor hold back retention. Thread-safe.
  */
 final class QueueFilter {
+  private static final Logger LOG = LoggerFactory.getLogger(QueueFilter.class);
   private static final long SWEEP_INTERVAL_MS = 10_000;
+  private static final long LOG_INTERVAL_MS = 600_000;
 
   private final QueueServices services;
   private volatile @Nullable Parsed parsed;
   private volatile long sweepAtMs = Long.MIN_VALUE;
+  private volatile long logAtMs = Long.MIN_VALUE;
 
   private record Parsed(String text, RecordFilter filter) {}
 
@@ -132,13 +138,26 @@ final class QueueFilter {
         switch (test(records, i)) {
           case null -> untested = records.offset(i);
           case FALSE -> misses.add(records.offset(i));
-          case UNKNOWN -> errors.put(records.offset(i), matcher.problem());
+          case UNKNOWN -> {
+            errors.put(records.offset(i), matcher.problem());
+            log(partition, records.offset(i));
+          }
           case TRUE -> {
           }
         }
       }
       results.put(partition, new FilterResults(Objects.requireNonNull(queue.settings().filter()), misses, errors,
           untested));
+    }
+
+    /** Without a dead-letter topic, only the log has the reason for a record's retries. */
+    private void log(int partition, long offset) {
+      long nowMs = services.time().get().monotonicMs();
+      if (queue.settings().deadLetterTopic() == null && nowMs >= logAtMs) {
+        logAtMs = nowMs + LOG_INTERVAL_MS;
+        LOG.warn("event=queue_filter_failed queue={} partition={} offset={} reason=\"{}\"", QueueNames.logged(queue),
+            partition, offset, Audit.whole(matcher.problem()));
+      }
     }
 
     /** Returns null if a later read must test the record. */

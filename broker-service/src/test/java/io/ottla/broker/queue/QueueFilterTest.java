@@ -14,6 +14,7 @@ import io.ottla.common.error.ErrorCode;
 import io.ottla.common.metadata.MetadataRecord;
 import io.ottla.common.metadata.queue.QueueDefinition;
 import io.ottla.common.metadata.queue.QueueOwner;
+import io.ottla.common.metadata.queue.QueueSettings;
 import io.ottla.common.metadata.queue.Webhook;
 import io.ottla.common.record.Header;
 import io.ottla.common.record.Record;
@@ -191,6 +192,22 @@ class QueueFilterTest {
     produce("{\"a\":" + "[".repeat(10_000) + "]".repeat(10_000) + ",\"id\":7}",
         "{\"a\":\"" + "x".repeat(500_000) + "\",\"id\":7.0e0}");
     assertThat(queue.drain(ACK)).hasSize(2);
+  }
+
+  @Test
+  void withoutADeadLetterTopicARecordThatCannotBeEvaluatedIsRetriedUntilItCanBe() {
+    broker.put(queue.definition().with(new QueueSettings(10_000, 2, List.of(0L), null, 100).withFilter("value.id > 5"),
+        null));
+    broker.topics.append(SimTopics.WORK, 0, new Record(0, 0, null, DecodeFixtures.order(7), List.of()));
+    for (int retry = 0; retry < 5; retry++) {
+      assertThat(queue.receive()).isEmpty();
+      assertThat(List.of(queue.counts().delayed(), queue.counts().dead())).containsExactly(1L, 0L);
+      queue.failOver();
+      pass(30_000);
+    }
+    produceTyped();
+    pass(30_000);
+    assertThat(queue.receive()).extracting(Message::deliveryCount).containsExactly(1);
   }
 
   @Test

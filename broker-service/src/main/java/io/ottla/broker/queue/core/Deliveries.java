@@ -21,6 +21,7 @@ final class Deliveries {
   private static final int MAX_DEATHS_AT_ONCE = 4096;
   /** No worker paces the retries of a record whose filter cannot be evaluated. */
   private static final long MIN_FILTER_RETRY_MS = 1_000;
+  private static final long UNLIMITED_FILTER_RETRY_MS = 30_000;
 
   private final QueueState queue;
   private final QueuePartition partition;
@@ -90,9 +91,16 @@ final class Deliveries {
     queue.markDeliverable(); // the partition's next record may be cached
   }
 
-  /** Counts a failed delivery of an available record whose filter cannot be evaluated. */
+  /**
+   * Counts a failed delivery of an available record whose filter cannot be evaluated. Without a dead-letter topic, a
+   * death would drop a record that no worker has seen, so the record is retried without a limit instead.
+   */
   void failFilter(Entry entry, String reason, Now now) {
     partition.unlink(entry);
+    if (queue.definition().settings().deadLetterTopic() == null) {
+      retry(entry, Entry.RETURNED, UNLIMITED_FILTER_RETRY_MS, now);
+      return;
+    }
     entry.deliveries++;
     entry.holder = -now.epochMs(); // no lease has it, so it identifies a death and stores its cause
     long delayMs = Math.max(MIN_FILTER_RETRY_MS, queue.definition().settings().retryDelayMs(entry.deliveries));
