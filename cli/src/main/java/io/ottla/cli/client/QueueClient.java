@@ -144,6 +144,11 @@ public final class QueueClient {
   public Reply checked(QueueAddress queue, Reply reply) {
     if (isMissing(reply))
       throw missing(queue);
+    if (reply.status() == 400 && queue.topic() == null && reply.errorMessage().contains("query parameter 'topic'")) {
+      throw new CommandFailure(ExitCode.USAGE,
+          "the share group " + QueueAddress.printable(queue.name()) + " has a queue for each of several topics",
+          "select one with --topic; `ottla queues list` shows them");
+    }
     return ClusterClient.checked(reply);
   }
 
