@@ -129,6 +129,9 @@ class ApiDescriptionTest {
         cluster.change(
             List.of(new MetadataRecord.SchemaRecord(cluster.image().topic("orders").orElseThrow().id(), 1, "{}")));
       }
+      if (operation.id().equals("alterGroupConfigs") && cluster.image().level() < MetadataLevel.RELEASE_0_3) {
+        cluster.change(List.of(new MetadataRecord.FeatureLevel(MetadataLevel.FEATURE, MetadataLevel.RELEASE_0_3)));
+      }
       List<Map.Entry<String, String>> bodies = operation.bodies();
       for (Map.Entry<String, String> body : bodies.isEmpty() ? List.of(Map.entry("", "")) : bodies) {
         HttpResponse<String> answer = call(operation, operation.example(), body.getKey(), body.getValue());
