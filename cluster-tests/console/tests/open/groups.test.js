@@ -314,11 +314,12 @@ test("a share group's queue is ordered, filtered and paused, and its records are
   const [topic, other] = await Promise.all([createTopic(t, 'jobs'), createTopic(t, 'other-jobs')]);
   const name = `<b>a/b</b> ${uniqueName('workers')}`;
   const path = `/queues/${encodeURIComponent(name)}`;
-  for (const one of [topic, other]) {
+  for (const one of [other, topic]) {
     await api('PUT', `${path}?share_group=true`, { topic: one });
   }
   const page = await openConsole(t, `queue?id=${encodeURIComponent(name)}`);
   await page.getByRole('link', { name: topic, exact: true }).click();
+  await page.locator('.page-head').getByRole('link', { name: topic, exact: true }).waitFor();
   await button(page, 'Edit settings').click();
   await page.getByLabel('Ordering').selectOption('key');
   await page.locator('[name=filter]').fill('value.n > <b>');
