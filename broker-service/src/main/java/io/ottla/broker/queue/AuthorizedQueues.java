@@ -243,15 +243,20 @@ public final class AuthorizedQueues {
       requirePartition(found, partition);
     }
     context.usage().admit(Quotas.CONSUME);
-    return queues.records(found.queue(), states, partition, from, maxRecords);
+    QueueCall.Listed listed = queues.records(found.queue(), states, partition, from, maxRecords,
+        context.usage().limitRead(RecordListing.MAX_READ_BYTES));
+    context.usage().chargeUnsent(listed.readBytes());
+    return listed;
   }
 
   /**
-   * Cancels a record or makes it due. A seek can also discard or deliver a record, and needs the same permissions.
+   * Cancels a record or makes it due, and returns warnings. A seek can also discard or deliver a record, and needs
+   * the same permissions.
    *
    * @param copy whether the position is that of a redriven copy in the dead-letter topic
    */
-  public void change(QueueKind kind, String name, RecordAction action, int partition, long offset, boolean copy) {
+  public List<String> change(QueueKind kind, String name, RecordAction action, int partition, long offset,
+      boolean copy) {
     Found found = readable(kind, name);
     cluster.requireLevel(MetadataLevel.RELEASE_0_3, "Cancelling a record or making it due");
     if (offset < 0 || partition < 0 || Copies.areIn(partition)) {
@@ -264,10 +269,11 @@ public final class AuthorizedQueues {
         new QueueCall.RecordPosition(copy ? Copies.partitionOf(partition) : partition, offset);
     String change = (action == RecordAction.CANCEL ? "cancel " : "end the delay of ")
         + RecordErrors.describe(found.queue(), position);
-    AuditedChanges.run(context.caller(), List.of(change), () -> {
-      queues.change(found.queue(), action, position);
-      return true;
-    });
+    int deliveries =
+        AuditedChanges.run(context.caller(), List.of(change), () -> queues.change(found.queue(), action, position));
+    return action != RecordAction.CANCEL || deliveries == 0 ? List.of()
+        : List.of("The record is cancelled, but its delivery count is " + deliveries
+            + ", so it may have been processed.");
   }
 
   private void requirePartition(Found found, int partition) {

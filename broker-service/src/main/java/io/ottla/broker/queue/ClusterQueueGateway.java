@@ -145,19 +145,22 @@ final class ClusterQueueGateway {
   }
 
   QueueCall.Listed records(QueueDefinition queue, List<ListedRecord.State> states, @Nullable Integer partition,
-      QueueCall.RecordPosition from, int maxRecords) {
-    return call(queue, () -> {}, target -> new QueueCall.ListRecords(target, states, partition, from, maxRecords));
+      QueueCall.RecordPosition from, int maxRecords, int maxReadBytes) {
+    return call(queue, () -> {},
+        target -> new QueueCall.ListRecords(target, states, partition, from, maxRecords, maxReadBytes));
   }
 
-  void change(QueueDefinition queue, RecordAction action, QueueCall.RecordPosition position) {
+  /** Returns the record's delivery count. */
+  int change(QueueDefinition queue, RecordAction action, QueueCall.RecordPosition position) {
     boolean[] repeated = {false};
-    RecordAction.Result result = router.<RecordAction.Result>call(queue.name(), RetryPolicy.DEFAULT, () -> {},
+    RecordAction.Response response = router.<RecordAction.Response>call(queue.name(), RetryPolicy.DEFAULT, () -> {},
         (coordinator, image, timeoutMs, afterUnknown) -> {
           repeated[0] = afterUnknown;
           return coordinator.call(new QueueCall.ChangeRecord(target(queue, image), action, position), timeoutMs,
               HeldMemory.unlimited());
         });
-    RecordErrors.requireDone(result, repeated[0], RecordErrors.describe(queue, position));
+    RecordErrors.requireDone(action, response.result(), repeated[0], RecordErrors.describe(queue, position));
+    return response.deliveries();
   }
 
   Checkpoint.Page checkpoint(QueueDefinition queue, Checkpoint.@Nullable Cursor from) {

@@ -173,19 +173,22 @@ public sealed interface QueueCall<A> {
    * Reads a page of the queue's records in these states. Requires metadata level 4.
    *
    * @param partition the only partition to list, or null
+   * @param maxReadBytes the page ends after this many bytes have been read from the topic
    */
   record ListRecords(Target queue, List<ListedRecord.State> states, @Nullable Integer partition, RecordPosition from,
-      int maxRecords) implements QueueCall<Listed> {}
+      int maxRecords, int maxReadBytes) implements QueueCall<Listed> {}
 
   /**
    * @param next null for the last page
    * @param unavailable the partitions whose unread records could not be examined
+   * @param readBytes the size of the records that were read from the topic
    */
-  record Listed(List<ListedRecord> records, @Nullable RecordPosition next, List<Integer> unavailable) {}
+  record Listed(List<ListedRecord> records, @Nullable RecordPosition next, List<Integer> unavailable,
+      long readBytes) {}
 
   /** Cancels a record or makes it due. Requires metadata level 4. */
   record ChangeRecord(Target queue, RecordAction action,
-      RecordPosition position) implements QueueCall<RecordAction.Result> {}
+      RecordPosition position) implements QueueCall<RecordAction.Response> {}
 
   /** @param requestId a random number that identifies the retries of this request */
   record Redrive(Target queue, long requestId, int maxRecords) implements QueueCall<Redriven> {}

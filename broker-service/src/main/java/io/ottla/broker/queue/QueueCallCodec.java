@@ -185,7 +185,7 @@ public final class QueueCallCodec implements CoordinatorCodec<QueueCallCodec.Req
       case QueueCall.Backup _ -> WireJson.read(body, Checkpoint.Page.class);
       case QueueCall.Restore _ -> WireJson.read(body, Integer.class);
       case QueueCall.ListRecords _ -> WireJson.read(body, QueueCall.Listed.class);
-      case QueueCall.ChangeRecord _ -> WireJson.read(body, RecordAction.Result.class);
+      case QueueCall.ChangeRecord _ -> WireJson.read(body, RecordAction.Response.class);
       case QueueCall.Redrive _ -> WireJson.read(body, QueueCall.Redriven.class);
     };
   }

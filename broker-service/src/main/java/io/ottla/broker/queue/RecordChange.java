@@ -32,17 +32,17 @@ final class RecordChange {
     this.offset = call.position().offset();
   }
 
-  CompletableFuture<RecordAction.Result> run() {
+  CompletableFuture<RecordAction.Response> run() {
     if (QueueStore.uncommitted(store.run((state, _) -> state.isRestoring() || state.isHeld()))) {
       throw ErrorCode.ILLEGAL_GROUP_STATE.exception("The " + store.definition().kind().label() + " "
           + store.definition().name() + " has no valid progress. Complete its restore, or seek it.");
     }
-    CoordinatorResult<RecordAction.Result> result = apply();
-    if (QueueStore.uncommitted(result) == RecordAction.Result.UNREAD) {
+    CoordinatorResult<RecordAction.Response> result = apply();
+    if (QueueStore.uncommitted(result).result() == RecordAction.Result.UNREAD) {
       TopicImage topic = services.topicOf(store.definition());
       PartitionOffsets range = services.records().offsets(topic.name(), partition);
       if (offset >= range.highWatermark()) {
-        return CompletableFuture.completedFuture(RecordAction.Result.NO_OFFSET);
+        return CompletableFuture.completedFuture(new RecordAction.Response(RecordAction.Result.NO_OFFSET, 0));
       }
       // A record that cannot be reached must not fill the queue's memory with its predecessors.
       if (offset < range.end() && offset - Math.max(next(), range.beginning()) < QueuePartition.MAX_WAITING) {
@@ -53,7 +53,7 @@ final class RecordChange {
     return store.whenCommitted(result);
   }
 
-  private CoordinatorResult<RecordAction.Result> apply() {
+  private CoordinatorResult<RecordAction.Response> apply() {
     return store.run((state, now) -> call.action().apply(state, partition, offset, now));
   }
 

@@ -22,24 +22,30 @@ final class RecordErrors {
    *
    * @param afterUnknown whether an earlier attempt may have taken effect, and so may have caused this result
    */
-  static void requireDone(RecordAction.Result result, boolean afterUnknown, String record) {
-    if (afterUnknown && result != RecordAction.Result.DONE) {
+  static void requireDone(RecordAction action, RecordAction.Result result, boolean afterUnknown, String record) {
+    boolean cancels = action == RecordAction.CANCEL;
+    if (result == RecordAction.Result.DONE || (cancels && result == RecordAction.Result.CANCELLED)) {
+      return;
+    }
+    // Only SETTLED proves that an earlier attempt to cancel has had no effect, and can no longer have one.
+    if (afterUnknown && !(cancels && result == RecordAction.Result.SETTLED)) {
       throw ErrorCode.INDETERMINATE.exception("The coordinator did not confirm the change of the " + record
           + ". The change may have taken effect. Repeat the request to learn the record's present state.");
     }
-    switch (result) {
-      case DONE -> {
-        // The change is committed.
-      }
-      case LEASED -> throw ErrorCode.RECORD_LEASED.exception("The " + record + " is leased, so a worker may be "
+    throw switch (result) {
+      case DONE -> throw new IllegalStateException("the change has succeeded");
+      case CANCELLED -> ErrorCode.RECORD_SETTLED.exception("The " + record + " is cancelled.");
+      case FORGOTTEN -> ErrorCode.RECORD_OUTCOME_EXPIRED.exception("The " + record + " does not wait for a "
+          + "delivery. Because of later cancellations or a seek, it is no longer known whether it was cancelled.");
+      case LEASED -> ErrorCode.RECORD_LEASED.exception("The " + record + " is leased, so a worker may be "
           + "processing it. Retry after the lease has ended. To prevent another delivery, pause first.");
-      case SETTLED -> throw ErrorCode.RECORD_SETTLED.exception("The " + record + " does not wait for a delivery: it "
-          + "is acknowledged, cancelled, filtered or dead, it was skipped, or the offset has no record.");
-      case UNREAD -> throw ErrorCode.RECORD_NOT_REACHED.exception("The " + record + " has not been read yet, because "
+      case SETTLED -> ErrorCode.RECORD_SETTLED.exception("The " + record + " does not wait, and was not "
+          + "cancelled: it is acknowledged, filtered or dead, it was skipped, or the offset has no record.");
+      case UNREAD -> ErrorCode.RECORD_NOT_REACHED.exception("The " + record + " has not been read yet, because "
           + "a transaction is open or too many records wait before it (at most " + QueuePartition.MAX_WAITING
           + "). Retry when the backlog is smaller.");
-      case NO_OFFSET -> throw ErrorCode.RECORD_NOT_FOUND
+      case NO_OFFSET -> ErrorCode.RECORD_NOT_FOUND
           .exception("There is no " + record + ": the offset is beyond the end of the partition.");
-    }
+    };
   }
 }

@@ -25,8 +25,8 @@ import org.jspecify.annotations.Nullable;
  * scan reaches a limit. Methods block.
  */
 final class RecordListing {
+  static final int MAX_READ_BYTES = 16 << 20;
   private static final int MAX_EXAMINED = 100_000;
-  private static final long MAX_READ_BYTES = 16 << 20;
   private static final long MAX_MS = 2_000;
   private static final int BYTES_PER_READ = 1 << 20;
 
@@ -50,7 +50,7 @@ final class RecordListing {
   /** Returns the page, which may be revealed once the result is committed. */
   CoordinatorResult<QueueCall.Listed> run() {
     QueueCall.RecordPosition next = scan();
-    return store.run((_, _) -> new QueueCall.Listed(found, next, unavailable));
+    return store.run((_, _) -> new QueueCall.Listed(found, next, unavailable, readBytes));
   }
 
   private QueueCall.@Nullable RecordPosition scan() {
@@ -91,8 +91,8 @@ final class RecordListing {
 
   /** A page that has examined nothing continues regardless of the time, so that each request makes progress. */
   private boolean isAtLimit() {
-    return examined >= MAX_EXAMINED || readBytes >= MAX_READ_BYTES
-        || (examined > 0 && services.time().get().monotonicMs() >= deadlineMs);
+    return examined >= MAX_EXAMINED || (examined > 0
+        && (readBytes >= call.maxReadBytes() || services.time().get().monotonicMs() >= deadlineMs));
   }
 
   /** Returns the offset at which the next page continues, or null if the partition has nothing more to list. */
@@ -108,7 +108,9 @@ final class RecordListing {
       examined++;
       try (HeldMemory held = services.openRead()) {
         ReadResult read = services.records().read(new ReadCommand(topic.name(), number, new OffsetSpec.At(next),
-            BYTES_PER_READ, 1, ReadAhead.MAX_RECORDS, 0, topic.id()), held);
+            Math.clamp(call.maxReadBytes() - readBytes, 1, BYTES_PER_READ), 1, ReadAhead.MAX_RECORDS, 0, topic.id()),
+            held);
+        readBytes += read.records().stream().mapToLong(RecordListing::size).sum();
         Long surplus = addDelayed(number, read.records());
         if (surplus != null || read.nextOffset() <= next) {
           return surplus;
@@ -134,8 +136,16 @@ final class RecordListing {
         found.add(new ListedRecord(number, record.offset(), ListedRecord.State.DELAYED, 0, dueMs));
       }
       examined++;
-      readBytes += ReadAhead.heapBytes(record);
     }
     return null;
+  }
+
+  private static long size(Record record) {
+    return length(record.key()) + length(record.value())
+        + record.headers().stream().mapToLong(header -> header.key().length() + length(header.value())).sum();
+  }
+
+  private static long length(byte @Nullable [] bytes) {
+    return bytes == null ? 0 : bytes.length;
   }
 }

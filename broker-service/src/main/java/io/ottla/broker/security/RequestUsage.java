@@ -71,6 +71,13 @@ public final class RequestUsage implements AutoCloseable {
     return throttle.used(caller, quota, more);
   }
 
+  /** Charges the quota that {@link #admit} has applied for bytes that the broker has read but does not send. */
+  public synchronized void chargeUnsent(long bytes) {
+    if (quota != null) {
+      throttle.used(caller, quota, bytes);
+    }
+  }
+
   private long bytes(String byteQuota) {
     return byteQuota.equals(Quotas.CONSUME) ? transport.responseBytes() : transport.requestBytes();
   }

@@ -35,11 +35,16 @@ class RecordControlTest {
 
   private Result change(RecordAction action, int partition, long offset) {
     return queue.send(new QueueCall.ChangeRecord(queue.queue(), action, new RecordPosition(partition, offset)))
-        .resultNow();
+        .resultNow().result();
   }
 
   private QueueCall.Listed list(RecordPosition from, int maxRecords) {
-    return queue.send(new QueueCall.ListRecords(queue.queue(), List.of(State.values()), null, from, maxRecords))
+    return list(from, maxRecords, RecordListing.MAX_READ_BYTES);
+  }
+
+  private QueueCall.Listed list(RecordPosition from, int maxRecords, int maxReadBytes) {
+    return queue
+        .send(new QueueCall.ListRecords(queue.queue(), List.of(State.values()), null, from, maxRecords, maxReadBytes))
         .resultNow();
   }
 
@@ -161,9 +166,43 @@ class RecordControlTest {
   }
 
   @Test
-  void aRetryThatFindsTheRecordSettledDoesNotReportARejection() {
+  void aListingReportsItsReadsStopsAtItsByteLimitAndAppendsNothing() {
+    for (int partition = 0; partition < 2; partition++) {
+      queue.produce(partition, "12345");
+    }
+    QueueCall.Listed page = list(FIRST, 10, 1);
+    assertThat(page.readBytes()).isEqualTo(24);
+    assertThat(page.next()).isEqualTo(new RecordPosition(1, 0));
+
+    queue.broker.call(new QueueCall.ListRecords(queue.queue(), List.of(State.values()), null, FIRST, 10, 1_000));
+    queue.broker.runTasks();
+    assertThat(queue.broker.log.uncommitted()).isZero();
+    assertThat(queue.broker.memory.used()).isZero();
+  }
+
+  @Test
+  void aRetryAfterAFailoverTellsACancelledRecordFromAnAcknowledgedOne() {
+    queue.produce(0, "acknowledged");
+    long cancelled = schedule(0);
+    queue.drain(Settlement.Action.ACK);
+    change(RecordAction.CANCEL, 0, cancelled);
+    queue.failOver();
+    assertThat(List.of(change(RecordAction.CANCEL, 0, 0), change(RecordAction.CANCEL, 0, cancelled)))
+        .containsExactly(Result.SETTLED, Result.CANCELLED);
+    assertThat(queue.counts().cancelled()).isEqualTo(1);
+  }
+
+  @Test
+  void aRetryBetweenBrokersReportsOnlyWhatIsCertain() {
+    RecordErrors.requireDone(RecordAction.CANCEL, Result.CANCELLED, true, "record");
+    assertRetryFails(RecordAction.CANCEL, Result.SETTLED, ErrorCode.RECORD_SETTLED);
+    assertRetryFails(RecordAction.CANCEL, Result.FORGOTTEN, ErrorCode.INDETERMINATE);
+    assertRetryFails(RecordAction.CANCEL, Result.LEASED, ErrorCode.INDETERMINATE);
+    assertRetryFails(RecordAction.DUE, Result.SETTLED, ErrorCode.INDETERMINATE);
+  }
+
+  private static void assertRetryFails(RecordAction action, Result result, ErrorCode expected) {
     assertThatExceptionOfType(OttlaException.class)
-        .isThrownBy(() -> RecordErrors.requireDone(Result.SETTLED, true, "record"))
-        .matches(e -> e.code() == ErrorCode.INDETERMINATE);
+        .isThrownBy(() -> RecordErrors.requireDone(action, result, true, "record")).matches(e -> e.code() == expected);
   }
 }

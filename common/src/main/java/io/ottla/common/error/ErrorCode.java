@@ -140,6 +140,8 @@ public enum ErrorCode {
   RECORD_SETTLED(Outcome.REFUSED, false),
   /** A queue's record cannot be cancelled or made due, because the queue cannot read that far at present. */
   RECORD_NOT_REACHED(Outcome.REFUSED, false),
+  /** A queue's record is settled, and the queue no longer knows whether a cancellation has settled it. */
+  RECORD_OUTCOME_EXPIRED(Outcome.REFUSED, false),
   /** The node setting {@code webhook.allowed.destinations} does not allow the URL. */
   DESTINATION_NOT_ALLOWED(Outcome.REFUSED, false),
   /** A newer producer has taken over the transactional id, or the coordinator has aborted the transaction. */

@@ -54,6 +54,7 @@ public record HttpError(int status, int errorCode) {
       case RECORD_LEASED -> new HttpError(409, 40914);
       case RECORD_SETTLED -> new HttpError(409, 40915);
       case RECORD_NOT_REACHED -> new HttpError(409, 40916);
+      case RECORD_OUTCOME_EXPIRED -> new HttpError(409, 40917);
       case OFFSET_TRIMMED -> new HttpError(410, 41001);
       case OFFSET_MISMATCH -> new HttpError(412, 41201);
       case RECORD_TOO_LARGE, REQUEST_TOO_LARGE -> new HttpError(413, 413);

@@ -116,7 +116,7 @@ final class Deliveries {
   /** Settles a waiting record without a delivery. */
   void cancel(Entry entry) {
     partition.unlink(entry);
-    partition.countCancelled();
+    partition.countCancelled(entry.offset);
   }
 
   void endDelay(Entry entry, Now now) {

@@ -213,8 +213,8 @@ public final class QueuePartition {
     queue.changed(this);
   }
 
-  void countCancelled() {
-    stored.addCancelled();
+  void countCancelled(long offset) {
+    stored.addCancelled(offset);
   }
 
   void countDead() {
@@ -271,6 +271,7 @@ public final class QueuePartition {
   public void truncate(long endOffset) {
     if (endOffset < next) {
       List.copyOf(entries.byOffset().tailMap(endOffset).values()).forEach(this::lose);
+      queue.cancellations().revoke(number, endOffset, Long.MAX_VALUE);
       moveNext(endOffset);
     }
   }
@@ -287,6 +288,7 @@ public final class QueuePartition {
       if (entry != null) {
         unlink(entry);
       }
+      queue.cancellations().revoke(number, offset, offset);
       Entry reopened = new Entry(offset);
       reopened.letter = letter;
       queue.order().placeAfter(entries.below(offset), reopened, number, key);

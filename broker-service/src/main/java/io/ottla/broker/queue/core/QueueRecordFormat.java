@@ -23,6 +23,8 @@ import java.util.UUID;
  *  9 restarts   queue                   the restarts of a subscription that are applied; from metadata level 4
  * 10 seeks      queue                   discarded, list of generations, generation of the other partitions and of
  *                                       the copies, list of start offsets; from metadata level 4
+ * 11 cancelled  queue                   list of (partition, generation, offset, deliveries), list of (partition,
+ *                                       highest evicted offset); from metadata level 4
  *
  *  totals       [lost records, [filtered records, cancelled records]]
  *  entry        offset - first offset, deliveries, holder, and one of:
@@ -41,6 +43,7 @@ public final class QueueRecordFormat {
   static final int FAILURE = 4;
   static final int RESTARTS = 9;
   static final int SEEKS = 10;
+  static final int CANCELLATIONS = 11;
   private static final int VERSION = 1;
   /** The bit in the state of an entry that has a dead letter. */
   private static final int HAS_LETTER = 4;

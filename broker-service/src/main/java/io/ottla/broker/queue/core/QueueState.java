@@ -38,6 +38,7 @@ public final class QueueState {
   /** Changes of the queue as a whole, which are written after those of the partitions. */
   private final List<StateRecord> trailing = new ArrayList<>();
   private final LetterLedger letters = new LetterLedger(this);
+  private final Cancellations cancellations = new Cancellations(this);
   private final KeyOrder order;
   private QueueDefinition definition;
   private RedriveCursor redriveCursor = RedriveCursor.NONE;
@@ -86,6 +87,7 @@ public final class QueueState {
             letters.restore(type, value, record.value().length);
         case QueueRecordFormat.RESTARTS -> restarts = value.number();
         case QueueRecordFormat.SEEKS -> restoreSeeks(StoredSeeks.read(value));
+        case QueueRecordFormat.CANCELLATIONS -> cancellations.restore(value);
         default -> throw new RecordReader.MalformedStateException("unknown record type " + type);
       }
       value.end();
@@ -357,6 +359,7 @@ public final class QueueState {
     if (checksSeeks) {
       writeSeeks(records);
     }
+    cancellations.writeChanges(records);
     // A copy must be stored before the removal of the original that it replaces.
     for (QueuePartition partition : changed) {
       if (Copies.areIn(partition.number())) {
@@ -388,6 +391,7 @@ public final class QueueState {
     if (restarts > 0) {
       records.add(new StateRecord(key(QueueRecordFormat.RESTARTS), null));
     }
+    cancellations.writeTombstone(records);
     letters.storedTypes().forEach(type -> records.add(new StateRecord(key(type), null)));
     if (storedSeeks != null) {
       records.add(new StateRecord(key(QueueRecordFormat.SEEKS), null));
@@ -416,6 +420,10 @@ public final class QueueState {
 
   void countLost(long count) {
     newLosses += count;
+  }
+
+  Cancellations cancellations() {
+    return cancellations;
   }
 
   KeyOrder order() {

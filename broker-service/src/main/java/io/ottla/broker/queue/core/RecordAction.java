@@ -15,30 +15,47 @@ public enum RecordAction {
   /** Only {@link #DONE} has changed the record. */
   public enum Result {
     DONE,
+    /** An earlier request has cancelled the record. */
+    CANCELLED,
     LEASED,
-    /** The record is settled or dead, or the queue does not deliver this offset. */
+    /** The record was not cancelled. It is settled or dead, or the queue does not deliver this offset. */
     SETTLED,
+    /** The record does not wait, and the queue no longer knows whether it was cancelled. */
+    FORGOTTEN,
     /** The queue has not read the offset. */
     UNREAD,
     /** The offset is beyond the end of the partition. */
     NO_OFFSET
   }
 
+  /** @param deliveries the record's delivery count, or 0 unless the result is DONE or CANCELLED */
+  public record Response(Result result, int deliveries) {}
+
   /** @param number a partition of the topic, or of the {@link Copies} */
-  public Result apply(QueueState queue, int number, long offset, Now now) {
+  public Response apply(QueueState queue, int number, long offset, Now now) {
     queue.expire(now);
     QueuePartition partition = queue.existing(number);
     Entry entry = partition == null ? null : partition.entry(offset);
-    if (partition == null || entry == null || entry.state == Entry.State.DYING) {
-      return Copies.areIn(number) || offset < queue.next(number) ? Result.SETTLED : Result.UNREAD;
+    if (partition == null || entry == null) {
+      return Copies.areIn(number) || offset < queue.next(number) ? ofSettled(queue.cancellations(), number, offset)
+          : new Response(Result.UNREAD, 0);
+    }
+    if (entry.state == Entry.State.DYING) {
+      return new Response(Result.SETTLED, 0);
     }
     if (queue.rules().isInUse(entry)) {
-      return Result.LEASED;
+      return new Response(Result.LEASED, 0);
     }
     switch (this) {
-      case CANCEL -> partition.deliveries().cancel(entry);
+      case CANCEL -> queue.cancellations().cancel(partition, entry);
       case DUE -> partition.deliveries().endDelay(entry, now);
     }
-    return Result.DONE;
+    return new Response(Result.DONE, entry.deliveries);
+  }
+
+  private static Response ofSettled(Cancellations cancellations, int number, long offset) {
+    Cancellations.Cancelled earlier = cancellations.find(number, offset);
+    return earlier != null ? new Response(Result.CANCELLED, earlier.deliveries())
+        : new Response(cancellations.mayHaveForgotten(number, offset) ? Result.FORGOTTEN : Result.SETTLED, 0);
   }
 }

@@ -49,9 +49,8 @@ final class StoredPartition {
     headerChanged = true;
   }
 
-  /** A failover can omit a cancellation from the total only if its request has not succeeded. */
-  void addCancelled() {
-    cancelled.add(RunningTotal.IN_HEADER, 1);
+  void addCancelled(long offset) {
+    cancelled.add(offset, 1);
     headerChanged = true;
   }
 

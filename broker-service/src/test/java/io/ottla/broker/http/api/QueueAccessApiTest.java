@@ -16,9 +16,11 @@ import io.ottla.common.metadata.MetadataLevel;
 import io.ottla.common.metadata.MetadataRecord;
 import io.ottla.common.metadata.queue.DeadLetterSecret;
 import io.ottla.common.metadata.queue.QueueImage;
+import io.ottla.common.record.Record;
 import io.ottla.common.security.Acl;
 import io.ottla.common.security.AclOperation;
 import io.ottla.common.security.Permission;
+import io.ottla.common.security.QuotaEntity;
 import io.ottla.common.security.ResourceType;
 import java.net.http.HttpResponse;
 import java.util.List;
@@ -149,6 +151,17 @@ class QueueAccessApiTest {
     }
     grant(Stream.of(needed.getLast()));
     assertThat(outcome(as("bob", request, ""))).isEqualTo(allowed);
+  }
+
+  @Test
+  void theBytesThatAListingReadsCountTowardTheQuota() throws Exception {
+    createQueues();
+    server.cluster.log.add(new Record(0, 1, null, new byte[50_000], List.of()));
+    server.cluster.change(List.of(new MetadataRecord.FeatureLevel(MetadataLevel.FEATURE, MetadataLevel.RELEASE_0_3),
+        new MetadataRecord.QuotaRecord(new QuotaEntity("bob", null, null), "consumer_byte_rate", 1e3)));
+    grant(Stream.of("DESCRIBE:GROUP:jobs", "DESCRIBE:TOPIC:work"));
+    assertThat(json(server.get("bob", "/queues/jobs/records")).path("records")).isEmpty();
+    assertThat(server.get("bob", "/queues/jobs/records").statusCode()).isEqualTo(429);
   }
 
   @Test

@@ -19,9 +19,11 @@ import io.ottla.common.record.Record;
 import java.net.http.HttpResponse;
 import java.util.List;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Pausing queues, listing and cancelling their records, and the request settings of subscriptions. */
+@Tag("extended")
 class QueueControlApiTest {
   private static final String QUEUE = "/queues/jobs";
   private static final String HOOK = "{'topic':'work','start':'latest','url':'http://127.0.0.1:8000/hook'";
@@ -113,9 +115,23 @@ class QueueControlApiTest {
           .containsExactly("409/40915", "409/40914", "404/40412", "404/40412", "404/40402", "409/40915");
     }
     assertThat(List.of(post("/records/0/3/cancel"), post("/records/0/3/cancel"), post("/records/0/1/due"),
-        post("/records/0/1/due"))).containsExactly("204", "409/40915", "204", "204");
+        post("/records/0/1/due"))).containsExactly("204", "204", "204", "204");
+    assertThat(post("/records/0/3/due")).isEqualTo("409/40915");
     assertThat(receive().at("/0/delivery_count").asInt()).isEqualTo(2);
     assertThat(json(ApiServer.get(QUEUE)).at("/counts/cancelled").asInt()).isEqualTo(1);
+  }
+
+  @Test
+  void aCancellationAndItsRetryWarnOfAnEarlierDelivery() throws Exception {
+    raiseLevel();
+    append(cluster, 2);
+    send("POST", QUEUE + "/release", "{" + receipts(receive()) + "}");
+    for (int offset : List.of(0, 1, 0, 1)) {
+      HttpResponse<String> response = send("POST", QUEUE + "/records/0/" + offset + "/cancel", "");
+      assertThat(response.statusCode()).isEqualTo(204);
+      assertThat(response.headers().allValues("Warning").toString().contains("delivery count is 1"))
+          .isEqualTo(offset == 0);
+    }
   }
 
   @Test
@@ -156,7 +172,8 @@ class QueueControlApiTest {
     raiseLevel();
     for (String setting : List.of("'ordering':'fifo'", "'rate_limit_per_second':0", "'headers':{'A':null}",
         "'headers':{'A':'t0ken\\r\\nB: c'}", "'headers':{'A: t0ken':''}", "'headers':'A: t0ken'",
-        "'headers':{'A':['t0ken']}")) {
+        "'headers':{'A':['t0ken']}", "'headers':{'A':'t0ken' 'B':'c'}",
+        "'headers':{'webhook-signature':'t0ken'}")) {
       HttpResponse<String> response = send("PUT", "/subscriptions/hook", HOOK + "," + setting + "}");
       assertThat(response.statusCode()).as(setting).isIn(400, 422);
       assertThat(response.body()).doesNotContain("t0ken");

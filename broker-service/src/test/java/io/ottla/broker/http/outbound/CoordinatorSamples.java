@@ -157,15 +157,16 @@ record CoordinatorSamples(CoordinatorExchanges exchanges) {
         List.of()));
     exchanges.queue("list",
         new QueueCall.ListRecords(queue, List.of(ListedRecord.State.values()), 1, new QueueCall.RecordPosition(1, 2),
-            3),
+            3, 8),
         new QueueCall.Listed(List.of(new ListedRecord(1, 4, ListedRecord.State.RETRYING, 5, TIME_MS)),
-            new QueueCall.RecordPosition(1, 6), List.of(7)));
+            new QueueCall.RecordPosition(1, 6), List.of(7), 9));
     exchanges.queue("cancel a record",
         new QueueCall.ChangeRecord(queue, RecordAction.CANCEL, new QueueCall.RecordPosition(1, 2)),
-        RecordAction.Result.DONE);
+        new RecordAction.Response(RecordAction.Result.DONE, 3));
     for (RecordAction.Result result : RecordAction.Result.values()) {
       exchanges.queue("make a record due with result " + result,
-          new QueueCall.ChangeRecord(queue, RecordAction.DUE, new QueueCall.RecordPosition(1, 2)), result);
+          new QueueCall.ChangeRecord(queue, RecordAction.DUE, new QueueCall.RecordPosition(1, 2)),
+          new RecordAction.Response(result, 0));
     }
     shares(queue);
   }

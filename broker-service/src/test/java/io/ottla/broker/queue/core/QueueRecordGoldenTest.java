@@ -62,12 +62,7 @@ class QueueRecordGoldenTest {
     losing.partition(NUMBER).trim(40);
     assertThat(restore(stored(golden, "lost ", losing.takeChanges()), MetadataLevel.RELEASE_0_3).counts(NUMBER, 40))
         .isEqualTo(new QueueCounts(0, 0, 0, 0, 0, 7));
-    QueueState discarding = restore(List.of(), MetadataLevel.RELEASE_0_3);
-    discarding.partition(NUMBER).admit(33, 0, NOW);
-    discarding.takeChanges();
-    discarding.partition(NUMBER).countFiltered(RunningTotal.IN_HEADER, 5);
-    RecordAction.CANCEL.apply(discarding, NUMBER, 33, NOW);
-    assertThat(restore(stored(golden, "discarded ", discarding.takeChanges()), MetadataLevel.RELEASE_0_3)
+    assertThat(restore(stored(golden, "discarded ", discarding().takeChanges()), MetadataLevel.RELEASE_0_3)
         .counts(NUMBER, 34)).isEqualTo(new QueueCounts(0, 0, 0, 0, 0, 0, 5, 1, 0));
     QueueState filtering = restore(List.of(), MetadataLevel.RELEASE_0_3);
     filtering.takeChanges();
@@ -107,12 +102,22 @@ class QueueRecordGoldenTest {
       }
     }
     restarted(List.of()).takeChanges().forEach(record -> types.add((int) record.key()[0]));
+    discarding().takeChanges().forEach(record -> types.add((int) record.key()[0]));
     assertThat(entries.stream().map(entry -> entry.state)).contains(Entry.State.values());
     for (Field type : QueueRecordFormat.class.getDeclaredFields()) {
       if (!Modifier.isPrivate(type.getModifiers())) {
         assertThat(types).as("a sample of %s", type.getName()).contains(type.getInt(null));
       }
     }
+  }
+
+  private static QueueState discarding() {
+    QueueState discarding = restore(List.of(), MetadataLevel.RELEASE_0_3);
+    discarding.partition(NUMBER).admit(33, 0, NOW);
+    discarding.takeChanges();
+    discarding.partition(NUMBER).countFiltered(RunningTotal.IN_HEADER, 5);
+    RecordAction.CANCEL.apply(discarding, NUMBER, 33, NOW);
+    return discarding;
   }
 
   private static QueueState sample() {

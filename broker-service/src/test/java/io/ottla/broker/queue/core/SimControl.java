@@ -31,6 +31,8 @@ final class SimControl {
   /** By record, the number of requests to cancel it that have not been rejected. */
   private final Map<RecordPosition, Integer> cancels = new HashMap<>();
   private final Set<RecordPosition> cancelled = new HashSet<>();
+  /** The records that a response has reported as cancelled by another request. */
+  private final Set<RecordPosition> cancelledEarlier = new HashSet<>();
   private final Set<RecordPosition> madeDue = new HashSet<>();
   private int pauses;
 
@@ -72,7 +74,12 @@ final class SimControl {
       madeDue.add(position);
     }
     return broker.call(new QueueCall.ChangeRecord(QueueCall.Target.of(definition()), action, position))
-        .thenAccept(result -> {
+        .thenApply(RecordAction.Response::result).thenAccept(result -> {
+          if (result == RecordAction.Result.SETTLED && cancelled.contains(position)) {
+            violations.accept(position + " is reported as not cancelled");
+          } else if (result == RecordAction.Result.CANCELLED) {
+            cancelledEarlier.add(position);
+          }
           if (result != RecordAction.Result.DONE) {
             cancels.merge(position, -count, Integer::sum);
           } else if (action == RecordAction.CANCEL && isHeld.test(position)) {
@@ -105,7 +112,7 @@ final class SimControl {
 
   void requireNotCancelled(int partition, long offset, String event) {
     RecordPosition position = new RecordPosition(partition, offset);
-    if (cancelled.contains(position)) {
+    if (cancelled.contains(position) || cancelledEarlier.contains(position)) {
       violations.accept(position + " " + event + " after it was cancelled");
     }
   }

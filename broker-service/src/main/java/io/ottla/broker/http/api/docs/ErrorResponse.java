@@ -120,7 +120,8 @@ public enum ErrorResponse {
   NO_QUEUE_RECORD("The queue or subscription (40410), the partition (40402) or the offset (40412) does not exist.",
       ErrorCode.QUEUE_NOT_FOUND, "The queue jobs does not exist."),
   RECORD_NOT_WAITING(
-      "The record is leased (40914), is settled or dead (40915), or cannot be read yet (40916). Or a restore is not "
+      "The record is leased (40914), is settled or dead (40915), cannot be read yet (40916), or is settled and may "
+          + "have been cancelled (40917). Or a restore is not "
           + "complete (40903), or the cluster's metadata level is below 4 (40901).",
       ErrorCode.RECORD_LEASED, "The record at offset 42 of partition 0 in queue jobs is leased."),
   LEASE_LOST("No receipt was accepted, and the first one no longer holds its record (40912).", ErrorCode.LEASE_LOST,

@@ -6,6 +6,7 @@ import io.ottla.broker.http.api.Warnings;
 import io.ottla.broker.http.api.docs.ApiDoc;
 import io.ottla.broker.http.api.docs.ErrorResponse;
 import io.ottla.broker.http.api.docs.RecordShapes.Required;
+import io.ottla.broker.http.api.docs.ResponseHeader;
 import io.ottla.broker.queue.AuthorizedQueues;
 import io.ottla.broker.queue.QueueCall;
 import io.ottla.broker.queue.core.Copies;
@@ -38,14 +39,14 @@ public final class QueueRecordsController {
       + "offset, without leasing them. The work for a page is limited, so a page can be short or empty. Continue "
       + "until `next_cursor` is null.";
   private static final String CANCEL = "Settles a waiting record without a delivery or a dead letter. The record "
-      + "stays in the topic.";
+      + "stays in the topic. The request can be retried. The response has a warning if the record has been delivered.";
   private static final String DUE = "Ends the record's delay, or its wait for a retry.";
   private static final String STATE = "`leased`, `delayed` or `retrying`. The default is all three.";
   private static final String PARTITION = "Lists only this partition.";
   private static final String CURSOR = "The `next_cursor` of the previous response.";
   private static final String MAX_RECORDS = "From 1 to 1,000. The default is 100.";
   private static final String COPY = "True for a redriven copy, whose position is in the dead-letter topic.";
-  private static final String CANCELLED = "The record is cancelled.";
+  private static final String CANCELLED = "This request or an earlier one has cancelled the record.";
   private static final String IS_DUE = "The record is due.";
   private static final Pattern POSITION = Pattern.compile("(\\d{1,10})-(\\d{1,18})");
 
@@ -89,13 +90,12 @@ public final class QueueRecordsController {
   @Operation(operationId = "cancelQueueRecord", summary = "Cancel a record of a queue",
       description = CANCEL, tags = "Queues")
   @ApiResponse(responseCode = "204", description = CANCELLED)
-  @ApiDoc(errors = {ErrorResponse.NO_QUEUE_RECORD, ErrorResponse.RECORD_NOT_WAITING})
+  @ApiDoc(headers = ResponseHeader.WARNING, errors = {ErrorResponse.NO_QUEUE_RECORD, ErrorResponse.RECORD_NOT_WAITING})
   @PostMapping("/queues/{queue}/records/{partition}/{offset}/cancel")
   ResponseEntity<Void> cancelInQueue(AuthorizedQueues queues, @PathVariable String queue,
       @PathVariable int partition, @PathVariable long offset,
       @Parameter(description = COPY) @RequestParam(defaultValue = "false") boolean copy) {
-    queues.change(QueueKind.QUEUE, queue, RecordAction.CANCEL, partition, offset, copy);
-    return ResponseEntity.noContent().build();
+    return QueueResponses.done(queues.change(QueueKind.QUEUE, queue, RecordAction.CANCEL, partition, offset, copy));
   }
 
   @Operation(operationId = "makeQueueRecordDue", summary = "Make a record of a queue due now",
@@ -106,8 +106,7 @@ public final class QueueRecordsController {
   ResponseEntity<Void> dueInQueue(AuthorizedQueues queues, @PathVariable String queue,
       @PathVariable int partition, @PathVariable long offset,
       @Parameter(description = COPY) @RequestParam(defaultValue = "false") boolean copy) {
-    queues.change(QueueKind.QUEUE, queue, RecordAction.DUE, partition, offset, copy);
-    return ResponseEntity.noContent().build();
+    return QueueResponses.done(queues.change(QueueKind.QUEUE, queue, RecordAction.DUE, partition, offset, copy));
   }
 
   @Operation(operationId = "listSubscriptionRecords", summary = "List a subscription's unsettled records",
@@ -127,13 +126,13 @@ public final class QueueRecordsController {
   @Operation(operationId = "cancelSubscriptionRecord", summary = "Cancel a record of a subscription",
       description = CANCEL, tags = "Subscriptions")
   @ApiResponse(responseCode = "204", description = CANCELLED)
-  @ApiDoc(errors = {ErrorResponse.NO_QUEUE_RECORD, ErrorResponse.RECORD_NOT_WAITING})
+  @ApiDoc(headers = ResponseHeader.WARNING, errors = {ErrorResponse.NO_QUEUE_RECORD, ErrorResponse.RECORD_NOT_WAITING})
   @PostMapping("/subscriptions/{subscription}/records/{partition}/{offset}/cancel")
   ResponseEntity<Void> cancelInSubscription(AuthorizedQueues queues, @PathVariable String subscription,
       @PathVariable int partition, @PathVariable long offset,
       @Parameter(description = COPY) @RequestParam(defaultValue = "false") boolean copy) {
-    queues.change(QueueKind.SUBSCRIPTION, subscription, RecordAction.CANCEL, partition, offset, copy);
-    return ResponseEntity.noContent().build();
+    return QueueResponses
+        .done(queues.change(QueueKind.SUBSCRIPTION, subscription, RecordAction.CANCEL, partition, offset, copy));
   }
 
   @Operation(operationId = "makeSubscriptionRecordDue", summary = "Make a record of a subscription due now",
@@ -144,8 +143,8 @@ public final class QueueRecordsController {
   ResponseEntity<Void> dueInSubscription(AuthorizedQueues queues, @PathVariable String subscription,
       @PathVariable int partition, @PathVariable long offset,
       @Parameter(description = COPY) @RequestParam(defaultValue = "false") boolean copy) {
-    queues.change(QueueKind.SUBSCRIPTION, subscription, RecordAction.DUE, partition, offset, copy);
-    return ResponseEntity.noContent().build();
+    return QueueResponses
+        .done(queues.change(QueueKind.SUBSCRIPTION, subscription, RecordAction.DUE, partition, offset, copy));
   }
 
   private static List<ListedRecord.State> states(@Nullable String state) {
