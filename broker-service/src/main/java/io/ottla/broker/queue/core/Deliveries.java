@@ -37,19 +37,18 @@ final class Deliveries {
     if (entry.state != Entry.State.AVAILABLE || entry.isBlocked() || entry.offset != record.offset()) {
       throw new IllegalStateException("offset " + record.offset() + " cannot be leased in the state " + entry.state);
     }
-    partition.unlink(entry);
     entry.deliveries++;
     entry.holder = holder;
     entry.timestampMs = record.timestamp();
-    startLease(entry, leaseMs, now);
+    setLeaseTimes(entry, leaseMs, now);
+    partition.relinkAsLeased(entry);
     return new Message(partition.leaseOf(entry), record, entry.deliveries, entry.untilMs);
   }
 
-  private void startLease(Entry entry, int leaseMs, Now now) {
+  private static void setLeaseTimes(Entry entry, int leaseMs, Now now) {
     entry.leaseMs = leaseMs;
     entry.untilMs = now.epochMs() + leaseMs;
     entry.expiryMs = now.monotonicMs() + leaseMs;
-    partition.link(entry, Entry.State.LEASED);
   }
 
   /** Returns the new end of the lease for an extension, 0 for any other success, or {@link QueuePartition#LOST}. */
@@ -69,8 +68,9 @@ final class Deliveries {
         // A record without an entry is settled.
       }
       case EXTEND -> {
-        startLease(entry,
+        setLeaseTimes(entry,
             how.millis() == Settlement.DEFAULT ? queue.definition().settings().leaseMs() : (int) how.millis(), now);
+        partition.link(entry, Entry.State.LEASED);
         return entry.untilMs;
       }
       case REJECT -> die(entry, true, how.reason());

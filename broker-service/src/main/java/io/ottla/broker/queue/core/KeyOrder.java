@@ -206,6 +206,15 @@ public final class KeyOrder {
     }
   }
 
+  /** Follows the lease of an entry that is not blocked. The entry stays first, so the sorted set stays valid. */
+  void onLeased(Entry entry) {
+    Node node = entry.node;
+    if (node != null) {
+      node.first = queue.rules().precedesEarlierRecords(entry);
+      unknownLeases += node.key == UNKNOWN ? 1 : 0;
+    }
+  }
+
   /** Removes an entry from its line, after its partition has removed it from the indexes. */
   void remove(Entry entry) {
     Node node = entry.node;

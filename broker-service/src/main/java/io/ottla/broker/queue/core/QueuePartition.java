@@ -306,11 +306,21 @@ public final class QueuePartition {
     }
   }
 
-  // ---- indexes: an entry is changed only between unlink and link
+  // ---- indexes: an entry is changed only between unlink and link, or before relinkAsLeased
 
   void link(Entry entry, Entry.State state) {
     entry.state = state;
     add(entry);
+    stored.markChanged(entry.offset);
+    queue.changed(this);
+  }
+
+  /** Like an unlink and a link of an available entry, but the entry keeps its position in its key's line. */
+  void relinkAsLeased(Entry entry) {
+    entries.remove(entry);
+    entry.state = Entry.State.LEASED;
+    queue.order().onLeased(entry);
+    entries.add(entry);
     stored.markChanged(entry.offset);
     queue.changed(this);
   }

@@ -97,7 +97,10 @@ final class QueueFixture {
     int left = plan.maxRecords();
     for (Map.Entry<Integer, Long> from : plan.offsets().entrySet()) {
       NavigableMap<Long, Record> records = topic.get(from.getKey());
-      List<Record> found = records.tailMap(from.getValue()).values().stream().limit(left).toList();
+      List<Record> found = new ArrayList<>(); // a stream would first count the whole tail
+      for (var tail = records.tailMap(from.getValue()).values().iterator(); tail.hasNext() && found.size() < left;) {
+        found.add(tail.next());
+      }
       left -= found.size();
       Long omitted = records.ceilingKey(found.isEmpty() ? from.getValue() : found.getLast().offset() + 1);
       progress |= cache.apply(plan, from.getKey(), found, omitted == null ? ends[from.getKey()] : omitted,
