@@ -36,6 +36,7 @@ class TailFilterApiTest {
   @BeforeEach
   void createTopic() {
     cluster = ApiServer.freshCluster();
+    cluster.change(List.of(new MetadataRecord.FeatureLevel(MetadataLevel.FEATURE, MetadataLevel.RELEASE_0_3)));
     PartitionState led = cluster.image().topic("orders").orElseThrow().partitions().getFirst();
     cluster.change(List.of(new MetadataRecord.TopicRecord(ID, "one"), new MetadataRecord.PartitionRecord(ID, 0, led)));
   }
@@ -97,6 +98,13 @@ class TailFilterApiTest {
   }
 
   @Test
+  void aGroupsFilterRequiresCoordinatorsThatCompareFilters() throws Exception {
+    cluster = ApiServer.freshCluster();
+    OpenTail response = OpenTail.sse("/consumers/g/records?topics=orders" + filter("a"));
+    assertThat(response.rest()).singleElement().asString().contains("requires metadata level 4");
+  }
+
+  @Test
   void allMembersOfAGroupNeedTheSameFilter() throws Exception {
     try (OpenTail first = OpenTail.sse(GROUP + filter("a")); OpenTail same = OpenTail.sse(GROUP + filter("a"))) {
       assertThat(List.of(first.status(), same.status())).containsOnly(200);
@@ -117,7 +125,6 @@ class TailFilterApiTest {
   @ParameterizedTest
   @ValueSource(strings = {TOPIC, GROUP, PARTITION + "&format=binary"})
   void aTypedTopicIsTestedDecodedAndAnUndecodableRecordIsSent(String url) throws Exception {
-    cluster.change(List.of(new MetadataRecord.FeatureLevel(MetadataLevel.FEATURE, MetadataLevel.RELEASE_0_3)));
     cluster.change(DecodeFixtures.orderSchema("one-value"));
     cluster.change(List.of(DecodeFixtures.typed("one")));
     store(DecodeFixtures.order(1));
