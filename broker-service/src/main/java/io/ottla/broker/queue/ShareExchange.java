@@ -101,12 +101,13 @@ final class ShareExchange {
     long bytes = (long) CALL_BYTES * topics.size() + (long) PARTITION_BYTES * partitions.size();
     // Without memory or quota, the request still settles its records.
     Limits limits = fetch != null && memory.tryAdd(bytes) && quota.test(0) ? limits(fetch) : Limits.NONE;
-    ShareDeliveries deliveries =
-        new ShareDeliveries(services, session, limits.maxRecords(), limits.batchLimit(), limits.maxBytes(), memory);
     List<ShareCall.Outcome> outcomes = exchange(limits, startMs + limits.waitMs());
     if (limits.maxRecords() > 0) {
       session.busyTopics = (int) Math.max(1, outcomes.stream().filter(one -> one.shared().hasRecords()).count());
     }
+    // Other sessions may have taken the free memory during the wait.
+    ShareDeliveries deliveries = new ShareDeliveries(services, session, limits.maxRecords(),
+        Math.min(limits.batchLimit(), session.room()), limits.maxBytes(), memory);
     outcomes.forEach(deliveries::add);
     SequencedMap<TopicIdPartition, ShareResult.Delivery> delivered = deliveries.finish(quota);
     if (fetch != null && delivered.isEmpty() && request.acknowledgements().isEmpty() && !partitions.isEmpty()) {

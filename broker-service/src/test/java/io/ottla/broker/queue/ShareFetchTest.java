@@ -35,9 +35,11 @@ import org.apache.kafka.common.message.ShareFetchRequestData;
 import org.apache.kafka.common.message.ShareFetchResponseData;
 import org.apache.kafka.common.protocol.Errors;
 import org.apache.kafka.common.requests.ShareFetchResponse;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Tests ShareFetch and ShareAcknowledge on the production coordinator. */
+@Tag("extended")
 class ShareFetchTest {
   private static final QueueSettings SETTINGS = new QueueSettings(LEASE_MS, 4, List.of(0L), SimTopics.DEAD, 100);
   private static final List<Integer> BOTH = List.of(0, 1);
@@ -232,6 +234,16 @@ class ShareFetchTest {
   }
 
   @Test
+  void aLongPollGetsOnlyTheMemoryThatIsFreeAtItsEnd() {
+    fixture.whileWaiting = () -> {
+      fixture.account.add(fixture.account.limit() - fixture.account.used());
+      fixture.produce(0, 50);
+    };
+    assertThat(acquired(consumer.send(consumer.request(50, BOTH, List.of()).setMaxWaitMs(500)))).hasSize(16);
+    assertThat(fixture.counts().leased()).isEqualTo(16);
+  }
+
+  @Test
   void aConsumerOverItsQuotaCanAcknowledge() {
     hold(1);
     fixture.produce(0, 1);
@@ -341,13 +353,17 @@ class ShareFetchTest {
   }
 
   @Test
-  void oneUsersSessionsGetHalfOfTheMemory() {
-    List<Integer> many = IntStream.range(0, 3_000).boxed().toList();
+  void sessionsGetHalfOfTheHeapShareAndOneUserGetsHalfOfThat() {
+    List<Integer> many = IntStream.range(0, 2_000).boxed().toList();
     assertThat(consumer.send(consumer.request(1, many, List.of())).errorCode()).isZero();
     assertThat(other.send(other.request(1, many, List.of())).errorCode())
         .isEqualTo(Errors.SHARE_SESSION_LIMIT_REACHED.code());
     other.user = "bob";
     other.epoch = 0;
     assertThat(other.send(other.request(1, many, List.of())).errorCode()).isZero();
+    Consumer third = fixture.connect();
+    third.user = "carol";
+    assertThat(third.send(third.request(1, many, List.of())).errorCode())
+        .isEqualTo(Errors.SHARE_SESSION_LIMIT_REACHED.code());
   }
 }

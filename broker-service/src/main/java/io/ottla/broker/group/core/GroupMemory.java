@@ -134,11 +134,15 @@ public final class GroupMemory {
             : "Delete consumers that are not needed, subscribe to fewer topics, or give the brokers a larger heap.";
         String what = kind == Kind.OFFSETS ? "offsets" : "consumers";
         long limit = limit(kind);
-        if (used(kind) + more > limit) {
+        // Share sessions use the same heap share as consumers, and are charged only to the heap account.
+        boolean shareFull = more > 0 && !heap(kind).fits(more);
+        if (shareFull || used(kind) + more > limit) {
           throw new OttlaException(ErrorCode.BUSY,
               "The group's coordinator has no memory left for " + what
-                  + ": the request needs " + more + " bytes, and " + used(kind) + " of " + limit + " are in use. "
-                  + remedy);
+                  + ": the request needs " + more + " bytes, and "
+                  + (used(kind) + more > limit ? used(kind) + " of " + limit
+                      : heap(kind).used() + " of " + heap(kind).limit())
+                  + " are in use. " + remedy);
         }
         if (user != null) {
           // State without a user may have been this user's before a failover, so it is deducted before the limit is

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.ottla.broker.coordinator.core.CoordinatorResult;
 import io.ottla.broker.group.core.GroupMemory.Kind;
+import io.ottla.broker.heap.HeapAccount;
 import io.ottla.broker.heap.HeapLedger;
 import io.ottla.broker.heap.HeapPlan;
 import io.ottla.broker.heap.HeapShare;
@@ -52,6 +53,16 @@ class GroupMemoryTest extends GroupFixture {
       }
     }
     throw new AssertionError("no request was rejected");
+  }
+
+  @Test
+  void consumersGetOnlyTheMemoryThatShareSessionsLeave() {
+    HeapAccount consumers = HeapAccount.fixed(LIMIT);
+    memory = new GroupMemory(HeapAccount.fixed(LIMIT), consumers);
+    failOver();
+    consumers.add(LIMIT / 2);
+    fill(i -> createAs(null, "group-" + i, "member"));
+    assertThat(consumers.used()).isBetween(LIMIT * 9 / 10, LIMIT);
   }
 
   @Test
