@@ -110,6 +110,9 @@ class ShareFetchTest {
     hold(2);
     assertThat(consumer.acknowledge(0, 2, ACCEPT)).isEqualTo(Errors.INVALID_RECORD_STATE);
     assertThat(consumer.acknowledge(0, Long.MAX_VALUE, ACCEPT)).isEqualTo(Errors.INVALID_RECORD_STATE);
+    assertThat(consumer.acknowledge(0, 69_999,
+        IntStream.range(0, 70_000).mapToObj(i -> i % 2 == 0 ? ACCEPT : RELEASE).toArray(Byte[]::new)))
+        .isEqualTo(Errors.INVALID_REQUEST);
     assertThat(consumer.acknowledge(1, 0, ACCEPT)).isEqualTo(Errors.INVALID_REQUEST);
     assertThat(consumer.acknowledge(0, 1, ACCEPT, ACCEPT, ACCEPT)).isEqualTo(Errors.INVALID_REQUEST);
     assertThat(consumer.acknowledge(0, 1, (byte) 5)).isEqualTo(Errors.INVALID_REQUEST);

@@ -2,6 +2,7 @@ package io.ottla.broker.kafka.api.queue;
 
 import io.ottla.broker.queue.core.Acknowledgement;
 import io.ottla.broker.queue.core.ShareAction;
+import io.ottla.broker.queue.core.ShareSession;
 import io.ottla.common.id.TopicIdPartition;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
@@ -16,11 +17,14 @@ final class Acknowledgements {
   /** The actions by their acknowledge type. */
   private static final List<ShareAction> TYPES =
       List.of(ShareAction.GAP, ShareAction.ACCEPT, ShareAction.RELEASE, ShareAction.REJECT, ShareAction.RENEW);
+  /** Far more than a session can hold, so that late acknowledgements still get their usual error. */
+  private static final int MAX_TYPES = 8 * ShareSession.MAX_RECORDS;
 
   private final boolean renews;
   private final Set<TopicIdPartition> partitions = new LinkedHashSet<>();
   private final Map<TopicIdPartition, List<Acknowledgement>> valid = new LinkedHashMap<>();
   private final Map<TopicIdPartition, String> invalid = new LinkedHashMap<>();
+  private long typeCount;
 
   /** @param renews whether the request has the flag that permits the type RENEW */
   Acknowledgements(boolean renews) {
@@ -40,6 +44,7 @@ final class Acknowledgements {
       invalid.put(partition, "The acknowledgement of offsets " + first + " to " + last + " " + problem + ".");
       return;
     }
+    typeCount += types.size();
     for (int i = 0; i < types.size(); i++) {
       ShareAction action = TYPES.get(types.get(i));
       boolean continues =
@@ -55,6 +60,9 @@ final class Acknowledgements {
     }
     if (types.isEmpty() || (types.size() > 1 && types.size() - 1 != last - first)) {
       return "needs one type, or one type for each offset";
+    }
+    if (typeCount + types.size() > MAX_TYPES) {
+      return "exceeds the limit of " + MAX_TYPES + " types in a request";
     }
     int known = renews ? TYPES.size() : TYPES.size() - 1;
     return types.stream().allMatch(type -> type >= 0 && type < known) ? null
