@@ -189,7 +189,9 @@ final class Receivers {
    * @param partial whether to also serve the requests that the cache cannot fill
    */
   private void serve(QueueState state, Now now, boolean partial, List<Served> served) {
-    for (Iterator<Waiter> all = waiters.values().iterator(); all.hasNext();) {
+    // A selection visits each partition of its fetch, which is too slow to repeat for all requests of an idle queue.
+    boolean hasRecords = cache.canFill(1, Long.MAX_VALUE);
+    for (Iterator<Waiter> all = waiters.values().iterator(); hasRecords && all.hasNext();) {
       Waiter waiter = all.next();
       QueueCall.Receive call = waiter.call();
       ShareScope.Selection selection =
@@ -206,6 +208,7 @@ final class Receivers {
       messages.replaceAll(message -> Copies.areIn(message.lease().partition()) ? unwrap(state, message) : message);
       served.add(new Served(waiter, messages));
       all.remove();
+      hasRecords = all.hasNext() && cache.canFill(1, Long.MAX_VALUE);
     }
   }
 
