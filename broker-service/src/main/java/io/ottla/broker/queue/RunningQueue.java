@@ -85,8 +85,7 @@ final class RunningQueue {
     return (CompletableFuture<A>) switch (call) {
       case QueueCall.Receive receive -> receivers.receive(receive);
       case QueueCall.Cancel cancel -> receivers.cancel(cancel.holders());
-      case QueueCall.Share share ->
-          ShareAcquisition.run(store, receivers, services.topicOf(definition()).partitions().size(), share);
+      case QueueCall.Share share -> ShareAcquisition.run(store, receivers, services, share);
       case QueueCall.Settle settle -> settle(settle);
       case QueueCall.Positions _ -> throw new IllegalArgumentException("the request is for several queues");
       case QueueCall.Describe _ -> CompletableFuture.supplyAsync(this::status, services.scheduler());

@@ -8,6 +8,7 @@ import io.ottla.broker.queue.core.QueueState;
 import io.ottla.broker.queue.core.ShareScope;
 import io.ottla.common.error.ErrorCode;
 import io.ottla.common.error.OttlaException;
+import io.ottla.common.metadata.queue.QueueSettings;
 import io.ottla.common.record.Record;
 import java.util.ArrayList;
 import java.util.List;
@@ -21,9 +22,18 @@ final class ShareAcquisition {
   private ShareAcquisition() {
   }
 
-  /** @param partitions the partition count of the topic, which can be lower than that of the dead-letter topic */
-  static CompletableFuture<QueueCall.Shared> run(QueueStore store, Receivers receivers, int partitions,
+  /**
+   * Returns whether leases of this age must go back to the queue. A share consumer assumes that a lease starts with the
+   * response, so it would still process a key of an ordered queue when the next consumer gets the key. The coordinator
+   * and the partition's leader each check their own delay.
+   */
+  static boolean isTooLate(QueueSettings settings, long ageMs) {
+    return settings.ordered() && ageMs > settings.leaseMs() / 2;
+  }
+
+  static CompletableFuture<QueueCall.Shared> run(QueueStore store, Receivers receivers, QueueServices services,
       QueueCall.Share call) {
+    int partitions = services.topicOf(store.definition()).partitions().size(); // the dead-letter topic can have more
     List<Boolean> applied = new ArrayList<>();
     QueueCall.Acquire acquire = call.acquire();
     if (acquire == null) {
@@ -40,7 +50,13 @@ final class ShareAcquisition {
     CompletableFuture<QueueCall.Shared> response = new CompletableFuture<>();
     var _ = receivers.receive(receive, scope, (state, now) -> settle(call, state, now, applied))
         .whenComplete((received, failure) -> {
-          if (received != null) {
+          if (received != null && !received.messages().isEmpty() && isTooLate(store.definition().settings(),
+              services.time().get().epochMs() - (received.messages().getFirst().leaseExpiresAtMs() - call.leaseMs()))) {
+            // If the store closes before it has returned the leases, they expire.
+            var _ = CompletableFuture.supplyAsync(() -> receivers.cancel(List.of(acquire.holder())),
+                services.scheduler());
+            response.complete(new QueueCall.Shared(applied, List.of(), List.of()));
+          } else if (received != null) {
             response.complete(shared(applied, received.messages(), partitions));
           } else if (applied.contains(true) && failure instanceof OttlaException e) {
             // The end of the wait can fail as a rejection, although the settlements were appended at its start.

@@ -40,8 +40,10 @@ final class ShareCall {
   /**
    * @param failure the reason why the coordinator's response is missing, or null
    * @param repeated whether an attempt before the last one has had an unknown outcome
+   * @param endMs the monotonic time at which the call has ended
    */
-  record Outcome(QueueDefinition queue, QueueCall.Shared shared, @Nullable OttlaException failure, boolean repeated) {}
+  record Outcome(QueueDefinition queue, QueueCall.Shared shared, @Nullable OttlaException failure, boolean repeated,
+      long endMs) {}
 
   ShareCall(ShareServices services, CoordinatorRouter<QueueCalls> router, QueueDefinition queue,
       List<ShareSettlements> settlements, @Nullable Want want) {
@@ -66,15 +68,19 @@ final class ShareCall {
           });
       if (stopped || (want != null && shared.hasRecords() && !want.wanted().getAsBoolean())) {
         stop();
-        return new Outcome(queue, shared.withoutRecords(), null, repeated);
+        return outcome(shared.withoutRecords(), null);
       }
-      return new Outcome(queue, shared, null, repeated);
+      return outcome(shared, null);
     } catch (CancellationException e) {
-      return new Outcome(queue, QueueCall.Shared.NONE, null, repeated);
+      return outcome(QueueCall.Shared.NONE, null);
     } catch (OttlaException e) {
       stop();
-      return new Outcome(queue, QueueCall.Shared.NONE, e, repeated);
+      return outcome(QueueCall.Shared.NONE, e);
     }
+  }
+
+  private Outcome outcome(QueueCall.Shared shared, @Nullable OttlaException failure) {
+    return new Outcome(queue, shared, failure, repeated, services.clock().millis());
   }
 
   CompletableFuture<Outcome> start(HeldMemory memory) {

@@ -9,6 +9,7 @@ import io.ottla.common.error.OttlaException;
 import io.ottla.common.id.TopicIdPartition;
 import io.ottla.common.memory.HeldMemory;
 import io.ottla.common.metadata.queue.QueueDefinition;
+import io.ottla.common.metadata.queue.QueueSettings;
 import io.ottla.common.record.BatchBuilder;
 import io.ottla.common.record.BatchFormat;
 import io.ottla.common.record.Record;
@@ -19,9 +20,11 @@ import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.SequencedMap;
 import java.util.UUID;
 import java.util.function.LongPredicate;
+import java.util.function.Predicate;
 import java.util.stream.Collectors;
 
 /**
@@ -35,7 +38,7 @@ final class ShareDeliveries {
   private final int maxBytes;
   private final SequencedMap<TopicIdPartition, ShareResult.Delivery> deliveries = new LinkedHashMap<>();
   private final Map<UUID, List<RangeSettlement>> returned = new HashMap<>();
-  private final Map<UUID, Integer> leaseMs = new HashMap<>();
+  private final Map<UUID, ShareCall.Outcome> outcomes = new HashMap<>();
   private final int maxRecords;
   private final int batchLimit;
   private long records;
@@ -56,7 +59,7 @@ final class ShareDeliveries {
   void add(ShareCall.Outcome outcome) {
     QueueDefinition queue = outcome.queue();
     recordsLeft = records < maxRecords ? batchLimit - records : 0;
-    leaseMs.put(queue.topicId(), queue.settings().leaseMs());
+    outcomes.put(queue.topicId(), outcome);
     outcome.shared().ranges().stream()
         .collect(Collectors.groupingBy(Acquired::partition, LinkedHashMap::new, Collectors.toList()))
         .forEach((number, ranges) -> addOriginals(new TopicIdPartition(queue.topicId(), number), ranges));
@@ -160,14 +163,31 @@ final class ShareDeliveries {
    * @param quota charges bytes, or returns false if the user's other requests have used up the quota in the meantime
    */
   SequencedMap<TopicIdPartition, ShareResult.Delivery> finish(LongPredicate quota) {
-    if (bytes > 0 && !quota.test(bytes)) {
-      deliveries.forEach((partition, delivery) -> delivery.ranges().forEach(range -> giveBack(partition, range)));
-      deliveries.clear();
-    }
     long nowMs = services.clock().millis();
+    // A slow read, or a slow call for another topic, uses up the leases before the consumer gets them.
+    withdraw(partition -> ShareAcquisition.isTooLate(settings(partition), nowMs - outcome(partition).endMs()));
+    if (bytes > 0 && !quota.test(bytes)) {
+      withdraw(_ -> true);
+    }
     deliveries.forEach((partition, delivery) -> delivery.ranges()
-        .forEach(range -> session.state.add(partition, range, nowMs + leaseMs.getOrDefault(partition.topicId(), 0))));
+        .forEach(range -> session.state.add(partition, range, nowMs + settings(partition).leaseMs())));
     returned.forEach(session::cleanUp);
     return deliveries;
+  }
+
+  private void withdraw(Predicate<TopicIdPartition> partitions) {
+    for (TopicIdPartition partition : deliveries.keySet().stream().filter(partitions).toList()) {
+      ShareResult.Delivery delivery = Objects.requireNonNull(deliveries.remove(partition));
+      delivery.ranges().forEach(range -> giveBack(partition, range));
+      bytes -= delivery.batches().remaining();
+    }
+  }
+
+  private ShareCall.Outcome outcome(TopicIdPartition partition) {
+    return Objects.requireNonNull(outcomes.get(partition.topicId()));
+  }
+
+  private QueueSettings settings(TopicIdPartition partition) {
+    return outcome(partition).queue().settings();
   }
 }

@@ -247,6 +247,67 @@ class ShareFetchTest {
   }
 
   @Test
+  void anOrderedQueueSendsNoLeaseThatHasExpiredDuringASlowRead() {
+    broker.put(queue().with(SETTINGS.withOrdering(true), null));
+    fixture.produce(0, 1);
+    fixture.whileReading = () -> {
+      fixture.whileReading = () -> {};
+      fixture.advance(LEASE_MS + 1);
+      assertThat(other.fetch(1)).containsExactly(item(0, 2));
+    };
+    assertThat(consumer.fetch(1)).isEmpty();
+    assertThat(other.acknowledge(0, 0, ACCEPT)).isEqualTo(Errors.NONE);
+  }
+
+  @Test
+  void anOrderedQueueTakesBackALeaseThatASlowCommitHasShortened() {
+    broker.put(queue().with(SETTINGS.withOrdering(true), null));
+    fixture.produce(0, 1);
+    fixture.network = call -> {
+      fixture.network = fixture::execute;
+      CompletableFuture<?> response = broker.call(call);
+      broker.runTasks();
+      assertThat(response).isNotDone();
+      broker.timeMs += LEASE_MS * 3 / 4;
+      fixture.advance(0);
+      return response;
+    };
+    assertThat(consumer.fetch(1)).isEmpty();
+    assertThat(other.fetch(1)).containsExactly(item(0, 1));
+  }
+
+  @Test
+  void anOrderedQueueKeepsTheLeasesOfAReplacedSessionAndOfAFormerLeader() {
+    broker.put(queue().with(SETTINGS.withOrdering(true), null));
+    hold(1);
+    consumer.epoch = 0;
+    assertThat(consumer.fetch(1)).isEmpty();
+    assertThat(consumer.acknowledge(0, 0, ACCEPT)).isEqualTo(Errors.INVALID_RECORD_STATE);
+    fixture.advance(LEASE_MS + 1);
+    assertThat(consumer.fetch(1)).containsExactly(item(0, 2));
+    moveLeader();
+    consumer.send(consumer.request(1, List.of(), List.of())
+        .setForgottenTopicsData(List.of(new ShareFetchRequestData.ForgottenTopic()
+            .setTopicId(ShareFixture.uuid(SimQueueBroker.WORK)).setPartitions(List.of(0)))));
+    assertThat(fixture.counts().leased()).isOne();
+  }
+
+  @Test
+  void theLeasesOfALostResponseGoBackButThoseOfItsRetryStay() {
+    broker.put(queue().with(SETTINGS.withOrdering(true), null));
+    hold(1);
+    fixture.produce(0, 1);
+    fixture.network = call -> {
+      fixture.network = fixture::execute;
+      fixture.execute(call);
+      return CompletableFuture.failedFuture(ErrorCode.INDETERMINATE.exception("lost"));
+    };
+    assertThat(consumer.fetch(1, item(0, ACCEPT))).containsExactly(item(1, 1));
+    assertThat(other.fetch(1)).isEmpty();
+    assertThat(consumer.acknowledge(1, 1, ACCEPT)).isEqualTo(Errors.NONE);
+  }
+
+  @Test
   void aConsumerOverItsQuotaCanAcknowledge() {
     hold(1);
     fixture.produce(0, 1);

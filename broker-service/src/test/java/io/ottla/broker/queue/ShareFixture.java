@@ -80,6 +80,8 @@ public final class ShareFixture {
   public Function<QueueCall<?>, CompletableFuture<?>> network = this::execute;
   /** Runs when the coordinator's time advances during a request. */
   Runnable whileWaiting = () -> {};
+  /** Runs when the leader reads its log. */
+  Runnable whileReading = () -> {};
   /** The leader's high watermark in every partition. */
   long readableEnd = Long.MAX_VALUE;
   final HeapAccount account = HeapAccount.fixed(1 << 20);
@@ -131,6 +133,7 @@ public final class ShareFixture {
 
   /** Returns one batch for each record. */
   private CoveringBatches read(TopicIdPartition partition, List<CoveringBatches.Range> ranges, int maxBytes) {
+    whileReading.run();
     ByteBuffer all = ByteBuffer.allocate(64 * 1024);
     String topic = broker.image().topic(partition.topicId()).orElseThrow().name();
     for (Record record : broker.topics.records(topic, partition.partition())) {
