@@ -153,6 +153,10 @@ class QueueFilterTest {
       y                | 00000000010e020278   | miss
       value != null    | 00000000010e020278   | match
       value.a = 1      | efbbbf7b2261223a317d | byte order mark
+      value.a = 1      | 7b2261223a312c       | malformed JSON
+      value.a = 1      | 0a7b202261223a4e614e | malformed JSON
+      a                | 7b2261223a312c       | match
+      value.a = 1      | 7b617d               | miss
       a                | fffe7b0022006100     | UTF-16
       value.a = 1      | 007b00220061         | UTF-16
       a                | 1f8b0800000000       | compressed

@@ -14,6 +14,8 @@ import java.util.function.IntPredicate;
 enum StoredEncoding {
   PLAIN(Operand.STORED, ""),
   SCHEMA(Operand.ENCODED, "has a schema id, but is not decoded. Make the topic typed, and do not disable 'decode'."),
+  /** Text that starts like a JSON object, for example one that is truncated or contains {@code NaN}. */
+  MALFORMED_JSON(Operand.ENCODED, "is malformed JSON."),
   BYTE_ORDER_MARK(Operand.ENCODED, "is JSON with a byte order mark. Produce it without the mark.", "efbbbf7b",
       "efbbbf5b"),
   /** An object or an array, with or without a byte order mark. */
@@ -54,10 +56,26 @@ enum StoredEncoding {
         }
       }
     }
+    if (startsLikeObject(bytes, at, at + size)) {
+      return JsonSyntax.of(bytes, at, at + size) == JsonSyntax.OTHER ? MALFORMED_JSON : PLAIN;
+    }
     if (WireFormat.hasHeader(headers, isKey)) { // with a JSON Schema, the payload is plain JSON
       return JsonSyntax.of(bytes, at, at + size) == JsonSyntax.OTHER ? SCHEMA : PLAIN;
     }
     int id = bytes[at] == 0 && size >= WireFormat.PREFIX_BYTES ? ByteBuffer.wrap(bytes).getInt(at + 1) : 0;
     return id > 0 && (id <= MAX_FOREIGN_ID || isRegistered.test(id)) ? SCHEMA : PLAIN;
+  }
+
+  private static boolean startsLikeObject(byte[] bytes, int from, int end) {
+    int at = from;
+    for (char expected : new char[] {'{', '"'}) {
+      while (at < end && Character.isWhitespace(bytes[at])) {
+        at++;
+      }
+      if (at == end || bytes[at++] != expected) {
+        return false;
+      }
+    }
+    return true;
   }
 }
