@@ -33,6 +33,8 @@ case " $* " in *" --help "*) sed -n '2,/^set /s/^# \{0,1\}//p' "${BASH_SOURCE[0]
 if [ "${1:-}" = --memory ]; then
   start_ottla "${@:2}"
   load+=(--memory)
+elif [[ " $* " == *" --parts ordered "* ]]; then
+  start_ottla "$@"
 else
   start_clusters "$@"
 fi

@@ -76,7 +76,12 @@ public final class QueueBench implements Callable<Integer> {
     if (memory) {
       new QueueMemory(ottla, urls, new Backlog(ottla, partitions, size)).measure(backlog, waiting);
     } else {
-      compare(ottla);
+      if (parts.contains(Part.HTTP) || parts.contains(Part.SHARE)) {
+        compare(ottla);
+      }
+      if (parts.contains(Part.ORDERED)) {
+        compareOrderings(ottla);
+      }
     }
     return 0;
   }
@@ -101,12 +106,13 @@ public final class QueueBench implements Callable<Integer> {
         measure("Share consumers, " + (sync ? "commitSync" : "next poll"), queues, sync ? warmup : 0);
       }
     }
-    if (parts.contains(Part.ORDERED)) {
-      SequencedMap<Plan.Target, WorkQueue> queues = new LinkedHashMap<>();
-      queues.put(target("Ordered", ottla), new HttpQueue(urls, new Backlog(ottla, partitions, size, keys), "key"));
-      queues.put(target("Unordered", ottla), new HttpQueue(urls, new Backlog(ottla, partitions, size, keys), "none"));
-      measure("HTTP workers with " + keys + " keys", queues, warmup);
-    }
+  }
+
+  private void compareOrderings(Cluster ottla) throws Exception {
+    SequencedMap<Plan.Target, WorkQueue> queues = new LinkedHashMap<>();
+    queues.put(target("Ordered", ottla), new HttpQueue(urls, new Backlog(ottla, partitions, size, keys), "key"));
+    queues.put(target("Unordered", ottla), new HttpQueue(urls, new Backlog(ottla, partitions, size, keys), "none"));
+    measure("HTTP workers with " + keys + " keys", queues, warmup);
   }
 
   private static Plan.Target target(String name, Cluster cluster) {
