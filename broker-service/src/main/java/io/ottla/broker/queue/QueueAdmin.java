@@ -386,8 +386,13 @@ public final class QueueAdmin {
 
   /** Pauses or resumes a subscription. */
   public void setPaused(String name, boolean paused) {
-    changeWebhook(paused ? AlterQueueRequest.Action.PAUSE : AlterQueueRequest.Action.RESUME, name,
-        webhook -> webhook.in(paused ? Webhook.State.PAUSED : Webhook.State.ACTIVE));
+    changeWebhook(paused ? AlterQueueRequest.Action.PAUSE : AlterQueueRequest.Action.RESUME, name, webhook -> {
+      if (!paused && Webhook.lacksValues(webhook.headers())) {
+        throw ErrorCode.ILLEGAL_GROUP_STATE.exception("The subscription " + name + " was restored without the values "
+            + "of its headers " + webhook.customHeaders() + ". Set or remove its headers, and then resume it.");
+      }
+      return webhook.in(paused ? Webhook.State.PAUSED : Webhook.State.ACTIVE);
+    });
   }
 
   /** Replaces a subscription's secret, and returns the new one. The old one also signs for {@code keepOldMs}. */

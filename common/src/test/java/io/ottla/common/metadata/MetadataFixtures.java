@@ -125,6 +125,9 @@ public final class MetadataFixtures {
     records.add(new MetadataRecord.QueueRecord(queue.with(queue.settings(),
         new Webhook("https://example.com/hook", 15_000, Webhook.State.ACTIVE, "whsec_new", null, 0).limitedTo(50)
             .sending(List.of(new Webhook.Header("Authorization", "Bearer t"))))));
+    records.add(new MetadataRecord.QueueRecord(queue.with(queue.settings(),
+        new Webhook("https://example.com/hook", 15_000, Webhook.State.PAUSED, "whsec_new", null, 0)
+            .sending(List.of(new Webhook.Header("Authorization", null))))));
     records.addAll(oneOfEachOfRegistry());
     records.add(new AclRecord(new Acl(ResourceType.SUBJECT, "shop/", PatternType.PREFIXED, "User:amy", Acl.ANY,
         AclOperation.WRITE, Permission.ALLOW)));

@@ -5,9 +5,11 @@ import io.ottla.common.error.OttlaException;
 import io.ottla.common.metadata.queue.Webhook;
 import java.util.ArrayList;
 import java.util.HashSet;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 import java.util.regex.Pattern;
 
@@ -52,6 +54,13 @@ public final class CustomHeaders {
       throw invalid("has " + characters + " characters in names and values, and the limit is " + MAX_CHARACTERS);
     }
     return headers;
+  }
+
+  /** Returns the headers of a backup, which have no values. */
+  public static List<Webhook.Header> withoutValues(List<String> names) {
+    Map<String, String> blank = new LinkedHashMap<>();
+    names.forEach(name -> blank.put(Objects.requireNonNullElse(name, ""), ""));
+    return parse(blank).stream().map(header -> new Webhook.Header(header.name(), null)).toList();
   }
 
   private static void requireValidName(String name, int position) {

@@ -129,7 +129,7 @@ public final class WebhookClient implements WebhookSender, AutoCloseable {
         .set("webhook-timestamp", seconds)
         .set("webhook-signature", WebhookSignature.of(webhook.secretsAt(nowMs), id, seconds, body))
         .set("Delivery-Count", message.deliveryCount());
-    webhook.customHeaders().forEach(header -> headers.set(header.name(), header.secret()));
+    webhook.customHeaders().forEach(header -> headers.set(header.name(), header.value()));
   }
 
   /** Returns the stored media type. JSON that curl has labelled with its default, a form, is sent as JSON. */

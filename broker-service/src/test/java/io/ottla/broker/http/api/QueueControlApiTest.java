@@ -144,6 +144,22 @@ class QueueControlApiTest {
   }
 
   @Test
+  void aRestoredSubscriptionCannotBeResumedWithoutItsHeaderValues() throws Exception {
+    raiseLevel();
+    String path = "/subscriptions/hook";
+    String restore = HOOK.replace("latest", "restore") + ",'header_names':['Authorization']}";
+    assertThat(json(send("PUT", path, restore)).toString()).doesNotContain("\"headers\"")
+        .contains("\"header_names\":[\"Authorization\"],\"state\":\"paused\"");
+    json(send("PUT", path, HOOK + "}"));
+    assertThat(outcome(send("POST", path + "/resume", ""))).isEqualTo("409/40903");
+
+    json(send("PUT", path, HOOK + HEADERS));
+    assertThat(outcome(send("POST", path + "/resume", ""))).isEqualTo("204");
+    json(send("PUT", path, restore));
+    assertThat(webhook().headers()).containsExactly(new Webhook.Header("Authorization", "Bearer t0ken"));
+  }
+
+  @Test
   void headerValuesAreShownOnceAndNeverFollowANewUrl() throws Exception {
     raiseLevel();
     String path = "/subscriptions/hook";

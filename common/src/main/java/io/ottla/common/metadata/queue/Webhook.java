@@ -29,9 +29,15 @@ public record Webhook(String url, int timeoutMs, State state, String secret, @Nu
   /**
    * A custom request header.
    *
-   * @param secret the value. Tools that print metadata mask every field with this name.
+   * @param secret the value, or null if the header was restored from a backup, which has only its name. Tools that
+   *     print metadata mask every field with this name.
    */
-  public record Header(String name, String secret) {
+  public record Header(String name, @Nullable String secret) {
+    /** Returns the value, which every header of an active subscription has. */
+    public String value() {
+      return Objects.requireNonNull(secret, name);
+    }
+
     @Override
     public String toString() {
       return name;
@@ -40,6 +46,9 @@ public record Webhook(String url, int timeoutMs, State state, String secret, @Nu
 
   public Webhook {
     headers = headers == null || headers.isEmpty() ? null : List.copyOf(headers);
+    if (state == State.ACTIVE && lacksValues(headers)) {
+      throw new IllegalArgumentException("an active subscription lacks the values of its headers " + headers);
+    }
   }
 
   public Webhook(String url, int timeoutMs, State state, String secret, @Nullable String oldSecret,
@@ -77,9 +86,15 @@ public record Webhook(String url, int timeoutMs, State state, String secret, @Nu
     return headers == null ? List.of() : headers;
   }
 
+  /** Returns whether any of the headers has no value. */
+  public static boolean lacksValues(@Nullable List<Header> headers) {
+    return headers != null && headers.stream().anyMatch(header -> header.secret() == null);
+  }
+
   /** Returns the total length of the names and values of the custom headers. */
   public int headerCharacters() {
-    return customHeaders().stream().mapToInt(header -> header.name().length() + header.secret().length()).sum();
+    return customHeaders().stream()
+        .mapToInt(header -> header.name().length() + Objects.requireNonNullElse(header.secret(), "").length()).sum();
   }
 
   public Webhook in(State next) {

@@ -113,7 +113,8 @@ public enum ErrorResponse {
       ErrorCode.TRANSACTIONAL_ID_NOT_FOUND, "The transactional id does not exist or has expired."),
   QUEUE_CONFLICT(
       "The name belongs to a consumer group or to another topic's queue (40902), a redrive has no dead-letter topic "
-          + "(40903), or the cluster's metadata level is too low (40901).",
+          + "or a restored subscription lacks its header values (40903), or the cluster's metadata level is too low "
+          + "(40901).",
       ErrorCode.QUEUE_NAME_IN_USE, "The name jobs belongs to a consumer group."),
   QUEUE_HAS_MEMBERS("The queue has share consumers (40903).", ErrorCode.NON_EMPTY_GROUP,
       "The queue jobs has share consumers, which would create it again. Stop them first."),

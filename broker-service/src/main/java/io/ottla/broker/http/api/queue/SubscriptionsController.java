@@ -83,8 +83,8 @@ public final class SubscriptionsController {
       @Schema(minimum = "1", maximum = "100000", description = RATE_LIMIT) @Nullable Long rateLimitPerSecond,
       @Schema(description = "Up to 20 custom request headers. If absent, an existing subscription keeps its headers, "
           + "and its URL cannot change while it has any.") @Nullable Map<String, String> headers,
-      @Schema(description = "Has no effect. A client can send a description's value "
-          + "back.") @Nullable List<String> headerNames,
+      @Schema(description = "Only with the start position `restore`: the headers whose values must be set before the "
+          + "subscription can be resumed. Otherwise, it has no effect.") @Nullable List<String> headerNames,
       @Schema(description = QueueFields.REQUEST_OWNER) @Nullable String owner){
     PushSettings push() {
       if (secret != null && !WebhookSignature.isSecret(secret)) {
@@ -95,7 +95,15 @@ public final class SubscriptionsController {
           (int) QueueFields.number("timeout_ms", timeoutMs, 15_000, 1_000, 30_000), secret, decode,
           rateLimitPerSecond == null ? null
               : (int) QueueFields.number("rate_limit_per_second", rateLimitPerSecond, 0, 1, 100_000),
-          headers == null ? null : CustomHeaders.parse(headers));
+          customHeaders());
+    }
+
+    private @Nullable List<Webhook.Header> customHeaders() {
+      if (headers != null) {
+        return CustomHeaders.parse(headers);
+      }
+      return QueueDefinition.RESTORE.equals(start) && headerNames != null && !headerNames.isEmpty()
+          ? CustomHeaders.withoutValues(headerNames) : null;
     }
 
     QueueSettings settings() {
@@ -152,18 +160,20 @@ public final class SubscriptionsController {
       QueueCall.Status status = described.status();
       PushFailure failure = status == null ? null : status.lastFailure();
       Map<String, String> headers = new LinkedHashMap<>();
-      webhook.customHeaders().forEach(header -> headers.put(header.name(), header.secret()));
+      webhook.customHeaders().stream().filter(header -> withSecret && header.secret() != null)
+          .forEach(header -> headers.put(header.name(), header.value()));
       return new PushResource(queue.name(), described.found().topic(), webhook.url(), QueueFields.start(queue),
           described.deadLetterTopic(), queue.settings().retryDelaysMs(), webhook.timeoutMs(),
           queue.settings().maxInFlight(), webhook.decode(), QueueFields.ordering(queue.settings()),
-          queue.settings().filter(), webhook.rateLimitPerSecond(), List.copyOf(headers.keySet()),
+          queue.settings().filter(), webhook.rateLimitPerSecond(),
+          webhook.customHeaders().stream().map(Webhook.Header::name).toList(),
           webhook.state().name().toLowerCase(Locale.ROOT),
           described.owner(), described.needsOwner(), described.blockedReason(),
           QueueBodies.Counts.of(status), QueueBodies.Backlog.of(status), described.deadLetterError(),
           failure == null ? null : new LastFailure(failure.atMs(), failure.status(), failure.error()),
           status == null ? null : status.throttledUntilMs(),
           status != null && status.restoring(),
-          withSecret ? webhook.secret() : null, withSecret ? headers : Map.of());
+          withSecret ? webhook.secret() : null, headers);
     }
 
     @Override
@@ -244,7 +254,7 @@ public final class SubscriptionsController {
 
   @Operation(operationId = "resumeSubscription", summary = "Resume a paused or disabled subscription")
   @ApiResponse(responseCode = "204", description = "The subscription is active.")
-  @ApiDoc(errors = ErrorResponse.NO_QUEUE)
+  @ApiDoc(errors = {ErrorResponse.NO_QUEUE, ErrorResponse.QUEUE_CONFLICT})
   @PostMapping("/{subscription}/resume")
   ResponseEntity<Void> resume(QueueAdmin queues, @PathVariable String subscription) {
     queues.setPaused(subscription, false);
