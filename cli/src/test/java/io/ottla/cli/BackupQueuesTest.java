@@ -126,6 +126,7 @@ class BackupQueuesTest {
       SERVER.answer(C + "/group-configs", "{\"data\":" + groups + "}");
       backup(ExitCode.OK);
       assertThat(stored("group_configs").toString()).isEqualTo(groups);
+      assertThat(stored("format").asInt()).isEqualTo(2);
     }
 
     private void offsetsInState(String state, long end, long highWatermark, String nextState) {
@@ -336,6 +337,35 @@ class BackupQueuesTest {
     }
 
     @Test
+    void aSubscriptionWithHeadersIsNeverCreatedWithoutTheirNames() throws IOException {
+      edit("\"positions\":[12]", "\"positions\":[12],\"header_names\":[\"Authorization\"]");
+      SERVER.stubFor(put("/subscriptions/s").willReturn(jsonResponse("{\"error_code\":40901}", 409)));
+      assertThat(restore(ExitCode.PARTLY_DONE).err()).contains("subscription s was not restored");
+      assertThat(SERVER.findAll(putRequestedFor(urlPathEqualTo("/subscriptions/s")))).singleElement()
+          .satisfies(request -> assertThat(request.getBodyAsString())
+              .contains("\"start\":\"restore\",\"header_names\":[\"Authorization\"]"));
+    }
+
+    @Test
+    void aNewerQueueNeverTakesTheNameOfAnOlderQueueThatHasFailed() throws IOException {
+      edit("\"queues\":[", "\"queues\":[{\"name\":\"q\",\"topic\":\"dead\",\"share_group\":true,\"positions\":[0]},");
+      SERVER.stubFor(put("/queues/q").willReturn(jsonResponse("{\"error_code\":40301}", 403)));
+      assertThat(restore(ExitCode.PARTLY_DONE).err()).contains("the older queue q of topic t must be restored first");
+      assertThat(changes()).containsOnlyOnce("PUT /queues/q");
+    }
+
+    @Test
+    void aRestoreOfOnlyQueuesAddsTheMissingSettingsOfAGroupWhoseQueuesHaveThem() throws IOException {
+      edit("\"groups\":[]", """
+          "groups":[],"group_configs":[{"group_id":"g","configs":{"share.delivery.count.limit":"3"}}]""");
+      SERVER.answer(C + "/group-configs", "{\"data\":[]}");
+      SERVER.answer("/queues", "{\"queues\":[{\"name\":\"g\",\"max_deliveries\":3}]}");
+      SERVER.stubFor(post(C + "/consumer-groups/g/configs:alter").willReturn(noContent()));
+      assertThat(SERVER.run(new Cli(home), "restore", home.toString(), "--only-queues").err())
+          .contains("restored the settings of group g");
+    }
+
+    @Test
     void theQueuesOfAShareGroupAreRestoredAfterTheQueueWhoseNameTheyShare() throws IOException {
       edit("\"queues\":[", "\"queues\":[{\"name\":\"q\",\"topic\":\"dead\",\"share_group\":true,\"positions\":[0]},");
       SERVER.stubFor(put("/queues/q?share_group=true").willReturn(jsonResponse("{}", 201)));
@@ -348,14 +378,14 @@ class BackupQueuesTest {
     void groupSettingsAreRestoredBeforeTheQueuesAndNeverChangeAnExistingGroup() throws IOException {
       edit("\"groups\":[]", """
           "groups":[],"group_configs":[{"group_id":"q","configs":{"a":"1"}},{"group_id":"set","configs":{"a":"2"}},
-           {"group_id":"live","configs":{"a":"3"}},{"group_id":"bad","configs":{"a":"4"}}]""");
+           {"group_id":"live","configs":{"share.delivery.count.limit":"3"}},{"group_id":"bad","configs":{"a":"4"}}]""");
       SERVER.answer(C + "/group-configs", "{\"data\":[{\"group_id\":\"set\"}]}");
-      SERVER.answer("/queues", "{\"queues\":[{\"name\":\"live\"}]}");
+      SERVER.answer("/queues", "{\"queues\":[{\"name\":\"live\",\"max_deliveries\":5}]}");
       String alter = C + "/consumer-groups/q/configs:alter";
       SERVER.stubFor(post(alter).withRequestBody(equalToJson("{\"data\":[{\"name\":\"a\",\"value\":\"1\"}]}"))
           .willReturn(noContent()));
       assertThat(restore(ExitCode.PARTLY_DONE).err()).contains("restored the settings of group q",
-          "{\"a\":\"4\"} of group bad were not restored");
+          "{\"a\":\"4\"} of group bad were not restored", "of group live were not restored: they would change");
       assertThat(changes()).containsSubsequence("POST " + alter, "PUT /queues/q")
           .noneMatch(change -> change.matches(".*/(set|live)/.*"));
     }

@@ -102,7 +102,7 @@ public final class Backup {
     StoredRegistry.Saved registry =
         withSchemas ? StoredRegistry.save(console, client, directory, cluster) : StoredRegistry.Saved.NOTHING;
     List<StoredQueue> storedQueues = queues.addTo(cluster);
-    if (storedQueues.stream().anyMatch(StoredQueue::needsCurrentFormat)) {
+    if (cluster.has(StoredGroupConfigs.FIELD) || storedQueues.stream().anyMatch(StoredQueue::needsCurrentFormat)) {
       cluster.put("format", BackupDirectory.FORMAT_WITH_DELIVERY_SETTINGS);
     }
     directory.complete(cluster);

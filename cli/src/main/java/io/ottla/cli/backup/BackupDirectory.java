@@ -28,7 +28,7 @@ import java.util.zip.GZIPOutputStream;
  */
 record BackupDirectory(Path path) {
   static final int FORMAT = 1;
-  /** The format of a backup with queue settings that version 0.2 would omit silently. That version rejects it. */
+  /** The format of a backup with queue or group settings that version 0.2 would omit. That version rejects it. */
   static final int FORMAT_WITH_DELIVERY_SETTINGS = 2;
   private static final int BUFFER_BYTES = 1 << 16;
   private static final FileAttribute<?> FOR_OWNER_ONLY = PosixFilePermissions

@@ -50,6 +50,7 @@ final class QueueRestore {
         if (exists(queue)) {
           console.printErr(queue.title() + " already exists and is left unchanged" + advice(queue));
         } else {
+          requireOlderQueues(queue, failed);
           create(queue);
           restored.add(queue);
         }
@@ -64,6 +65,13 @@ final class QueueRestore {
           + "with --only-queues");
     }
     return failed;
+  }
+
+  /** A name selects its oldest queue, so workers would otherwise receive and settle the records of another topic. */
+  private static void requireOlderQueues(StoredQueue queue, List<StoredQueue> failed) {
+    failed.stream().filter(older -> older.name().equals(queue.name())).findFirst().ifPresent(older -> {
+      throw new CommandFailure(ExitCode.CONFLICT, "the older " + older.title() + " must be restored first");
+    });
   }
 
   /** Deleting a queue that has got its checkpoint would repeat the jobs that its workers have processed since. */
@@ -104,10 +112,12 @@ final class QueueRestore {
     TopicContents letters = topics.letters(queue.deadLetterTopic(), warnings);
     boolean hasLetters = letters != null && !letters.isEmpty();
     boolean push = queue.kind() == Kind.SUBSCRIPTION;
-    Reply reply = queue.checkpoint().isPresent() || hasLetters || queue.isPausedQueue() ? put(queue, "restore") : null;
+    // With any other start position, such a queue could deliver records while it must not.
+    boolean mustWait = queue.isPausedQueue() || !queue.headerNames().isEmpty();
+    Reply reply = queue.checkpoint().isPresent() || hasLetters || mustWait ? put(queue, "restore") : null;
     // An older broker rejects the start position with 422. Any other cause of that status fails the second request too.
-    boolean restoring =
-        reply != null && reply.status() != 422 && reply.errorCode() != StoredCheckpoint.UNSUPPORTED_LEVEL_CODE;
+    boolean restoring = mustWait
+        || (reply != null && reply.status() != 422 && reply.errorCode() != StoredCheckpoint.UNSUPPORTED_LEVEL_CODE);
     JsonNode created =
         created(queue, restoring ? Objects.requireNonNull(reply) : put(queue, push ? "latest" : "earliest"));
     try {
@@ -134,7 +144,7 @@ final class QueueRestore {
     }
     if (!queue.headerNames().isEmpty()) {
       warnings.add("lacks its request headers " + String.join(", ", queue.headerNames()) + ", because a backup does "
-          + "not contain their values; before you resume it, run `" + queue.address().command("alter")
+          + "not contain their values; it cannot be resumed until you run `" + queue.address().command("alter")
           + " --headers-file FILE`");
     }
     addOwnerWarnings(queue, created, warnings);
@@ -202,6 +212,7 @@ final class QueueRestore {
   private Reply put(StoredQueue queue, String start) {
     try {
       ObjectNode body = queue.settings().deepCopy().put("topic", queue.topic()).put("start", start);
+      queue.headerNames().forEach(header -> body.withArrayProperty(StoredQueue.HEADER_NAMES).add(header));
       Reply reply = client.write("PUT", queue.address().putPath(body), body);
       if (reply.errorCode() == NAME_IN_USE_CODE && queue.sharesName() && !queue.isOfShareGroup()) {
         // An earlier run has restored the share group's queue for another topic.

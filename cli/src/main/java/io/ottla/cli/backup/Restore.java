@@ -139,17 +139,19 @@ public final class Restore {
   }
 
   /**
-   * Restores only the queues and subscriptions of topics that an earlier restore of this backup has created, and
-   * returns the command's exit code.
+   * Restores only the queues and subscriptions of topics that an earlier restore of this backup has created, and the
+   * missing settings of groups. Returns the command's exit code.
    */
   public int readQueues(Path path, Options options) throws IOException, InterruptedException {
     BackupDirectory directory = new BackupDirectory(path);
     JsonNode cluster = directory.cluster();
     List<StoredQueue> queues = queuesOf(cluster, wanted(cluster.path("topics"), options.only()));
     TopicRestore topicRestore = topicRestore(directory, cluster, options);
-    return restoreQueues(queues,
+    boolean groupConfigs = new StoredGroupConfigs(console, client).restore(cluster, queues, options);
+    int exitCode = restoreQueues(queues,
         new TopicMatcher(client, queueTopics(directory, cluster, queues, Map.of()), Set.of(), topicRestore::isPaused),
         new PausedTopics(console, topicRestore, path, cluster, queues), options);
+    return groupConfigs ? exitCode : ExitCode.PARTLY_DONE;
   }
 
   private TopicRestore topicRestore(BackupDirectory directory, JsonNode cluster, Options options) {

@@ -48,7 +48,7 @@ public final class RestoreCommand extends ClientCommand {
   private boolean onlyUsers;
   @Option(names = "--only-queues",
       description = "Restore only the missing queues and subscriptions of topics that were restored from this backup, "
-          + "and then enable the retention and compaction of those topics.")
+          + "and the missing settings of groups. Then enable the retention and compaction of those topics.")
   private boolean onlyQueues;
   @Option(names = "--adopt-blocked",
       description = "Also restore the queues and subscriptions whose owner lacked a permission at the time of the "

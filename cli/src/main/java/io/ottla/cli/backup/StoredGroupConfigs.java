@@ -11,13 +11,18 @@ import io.ottla.cli.terminal.ExitCode;
 import io.ottla.cli.terminal.Json;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 
 /** The settings of consumer groups and share groups in a backup's {@code cluster.json}. Older backups have none. */
 final class StoredGroupConfigs {
-  private static final String FIELD = "group_configs";
+  static final String FIELD = "group_configs";
   private static final String GROUP = "group_id";
   private static final String DEAD_LETTER_TOPIC = "errors.deadletterqueue.topic.name";
+  /** The group settings that also change the group's existing queues, with their fields in a queue's description. */
+  private static final Map<String, String> QUEUE_FIELDS = Map.of("share.record.lock.duration.ms", "lease_ms",
+      "share.delivery.count.limit", "max_deliveries", "share.partition.max.record.locks", "max_in_flight",
+      DEAD_LETTER_TOPIC, "dead_letter_topic");
   private final Console console;
   private final ClusterClient client;
 
@@ -56,9 +61,11 @@ final class StoredGroupConfigs {
     if (wanted.isEmpty()) {
       return true;
     }
-    Set<String> existing;
+    Set<String> configured = new HashSet<>();
+    JsonNode existing;
     try {
-      existing = existing();
+      ClusterClient.checked(list()).json().path("data").forEach(group -> configured.add(group.path(GROUP).asText()));
+      existing = client.get("/queues").path("queues");
     } catch (CommandFailure failure) {
       wanted.forEach(group -> reportFailure(group, failure));
       return false;
@@ -69,9 +76,11 @@ final class StoredGroupConfigs {
     for (JsonNode group : wanted) {
       String id = group.path(GROUP).asText();
       try {
-        if (existing.contains(id)) {
-          console.printErr(title(group) + " already has settings or queues, so its settings are left unchanged");
+        if (configured.contains(id)) {
+          console.printErr(title(group) + " already has settings, which are left unchanged");
         } else {
+          existing.valueStream().filter(queue -> queue.path("name").asText().equals(id))
+              .forEach(queue -> requireUnchanged(queue, group.path("configs")));
           alter(group, blocked.contains(id));
         }
       } catch (CommandFailure failure) {
@@ -82,11 +91,14 @@ final class StoredGroupConfigs {
     return complete;
   }
 
-  private Set<String> existing() {
-    Set<String> ids = new HashSet<>();
-    ClusterClient.checked(list()).json().path("data").forEach(group -> ids.add(group.path(GROUP).asText()));
-    client.get("/queues").path("queues").forEach(queue -> ids.add(queue.path("name").asText()));
-    return ids;
+  /** Throws if a group's settings would change one of its existing queues, or would unblock it with a new owner. */
+  private static void requireUnchanged(JsonNode queue, JsonNode configs) {
+    boolean differs = QUEUE_FIELDS.entrySet().stream().anyMatch(field -> configs.has(field.getKey())
+        && !configs.path(field.getKey()).asText().equals(queue.path(field.getValue()).asText("")));
+    if (differs || (configs.has(DEAD_LETTER_TOPIC) && queue.hasNonNull("blocked_reason"))) {
+      throw new CommandFailure(ExitCode.CONFLICT,
+          "they would change its existing queue of topic " + queue.path("topic").asText());
+    }
   }
 
   /** The user who sets a group's dead-letter topic owns its later queues, so a blocked group needs consent. */

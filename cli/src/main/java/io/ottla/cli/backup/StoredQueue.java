@@ -25,8 +25,8 @@ record StoredQueue(Kind kind, String name, String topic, boolean sharesName, Obj
     List<String> headerNames, List<Long> positions, StoredCheckpoint checkpoint, ObjectNode ownership) {
   /** The order in which queues and subscriptions are stored and restored. */
   static final List<Kind> KINDS = List.of(Kind.SUBSCRIPTION, Kind.QUEUE);
+  static final String HEADER_NAMES = "header_names";
   private static final String CHECKPOINT = "checkpoint";
-  private static final String HEADER_NAMES = "header_names";
   private static final String PAUSED = "paused";
 
   /**
