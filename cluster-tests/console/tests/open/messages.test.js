@@ -304,8 +304,8 @@ test('a search is kept in the URL, can be cancelled, and continues after each li
   await status.getByText('3 matches in 30,000 records.').waitFor();
   await expectValues(page, matches.slice(27));
 
-  await search('key = "k7" or more');
-  assert.equal(await page.locator('#filter-error mark').textContent(), 'or more');
+  await search('key = "k7" nor more');
+  assert.equal(await page.locator('#filter-error mark').textContent(), 'nor more');
   await checkAppearance(page, 'messages-invalid-filter');
   await page.goto(`${brokerUrl()}/console/topics/${topic}/messages?key=k7&from=-2000`);
   await expectValues(page, matches.slice(28));
