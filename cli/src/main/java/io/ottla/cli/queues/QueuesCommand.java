@@ -217,7 +217,8 @@ public final class QueuesCommand extends CommandGroup {
   }
 
   @Command(name = "delete", description = "Delete a queue, but not its topic. Asks for the name unless --yes is given.",
-      footer = {"", "Examples:", "  ottla queues delete jobs", "  ottla queues delete jobs --yes"})
+      footer = {"", "Examples:", "  ottla queues delete jobs", "  ottla queues delete jobs --yes", "",
+          "If a share group has created queues for several topics, --topic is required."})
   static final class Delete extends SharedCommands.Delete {
     @Mixin
     QueueTopicOption topic = selection;

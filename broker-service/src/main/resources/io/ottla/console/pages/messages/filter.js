@@ -19,8 +19,9 @@ export function filterHelp() {
       The broker evaluates the filter. The operators are <code>=</code>, <code>!=</code>, <code>&lt;</code>,
       <code>&lt;=</code>, <code>&gt;</code>, <code>&gt;=</code> and <code>~</code> (contains). The operators
       <code>=*</code>, <code>!=*</code> and <code>~*</code> ignore case. Combine terms with <code>not</code>,
-      <code>and</code> and <code>or</code>, in this order of precedence, and with parentheses. In <code>not(a)</code> and
-      <code>(a and b)</code>, the parentheses are text to search for, so write <code>not a</code> and <code>a and b</code>.
+      <code>and</code> and <code>or</code>, in this order of precedence, and with parentheses. Write
+      <code>not ( a )</code> and <code>( a and b )</code> with spaces. Otherwise, a search looks for the parentheses as
+      text, and a tail, a queue or a subscription rejects the filter.
     </p>
     <dl class="facts">${EXAMPLES.map(([term, meaning]) => html`<dt><code>${term}</code></dt><dd>${meaning}</dd>`)}</dl>
   </details>`;
