@@ -44,7 +44,7 @@ export const SETTING_DOCS = {
     choices: [],
   },
   "errors.deadletterqueue.group.enable": {
-    description: "Whether share groups may use the topic for dead letters. errors.deadletterqueue.group.enable has no effect here: Ottla has no share groups.",
+    description: "Whether share groups may use the topic for dead letters. errors.deadletterqueue.group.enable has no effect here: a share group can use any topic on which its owner has WRITE.",
     values: "true or false",
     choices: ["true", "false"],
   },

@@ -21,7 +21,7 @@ final class CompatibilityConfigs {
     return Stream.of(compressionLevel("gzip", -1, -1, 9), compressionLevel("lz4", 9, 1, 17),
         compressionLevel("zstd", 3, -131_072, 22),
         flag("errors.deadletterqueue.group.enable", "Whether share groups may use the topic for dead letters.")
-            .withoutEffect("Ottla has no share groups"),
+            .withoutEffect("a share group can use any topic on which its owner has WRITE"),
         ThrottleConfigs.replicas("follower"), ThrottleConfigs.replicas("leader"),
         ConfigKey.number("local.retention.bytes", "log.local.retention.bytes", -2, -2, MAX, "bytes",
             "The size limit of the local segments of a partition with tiered storage.").withoutEffect(NO_TIERS),
