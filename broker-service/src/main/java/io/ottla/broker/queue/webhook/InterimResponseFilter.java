@@ -31,6 +31,7 @@ final class InterimResponseFilter extends ChannelInboundHandlerAdapter {
     }
     if (dropping) {
       ReferenceCountUtil.release(message);
+      context.read(); // the connection reads only on demand, and no later handler sees this message
     } else {
       context.fireChannelRead(message);
     }
