@@ -28,6 +28,25 @@ final class ShareResponses {
   private final String listener;
   private final Map<Integer, Node> nodes = new LinkedHashMap<>();
 
+  /**
+   * The library keeps a response's topics in a hash table that takes cubic time if their ids collide, and the client
+   * chooses the ids. The broker only iterates over the table, so any hash code will do.
+   */
+  private static final class FetchedTopic extends ShareFetchResponseData.ShareFetchableTopicResponse {
+    @Override
+    public int hashCode() {
+      return System.identityHashCode(this);
+    }
+  }
+
+  /** See {@link FetchedTopic}. */
+  private static final class AcknowledgedTopic extends ShareAcknowledgeResponseData.ShareAcknowledgeTopicResponse {
+    @Override
+    public int hashCode() {
+      return System.identityHashCode(this);
+    }
+  }
+
   ShareResponses(ShareResult.Executed result, Acknowledgements acknowledgements, String listener) {
     this.result = result;
     this.acknowledgements = acknowledgements;
@@ -44,8 +63,7 @@ final class ShareResponses {
         ShareFetchResponse.of(Errors.NONE, 0, new LinkedHashMap<>(), List.of(), result.leaseMs());
     Map<UUID, ShareFetchResponseData.ShareFetchableTopicResponse> topics = new LinkedHashMap<>();
     for (TopicIdPartition partition : partitions) {
-      topics.computeIfAbsent(partition.topicId(),
-          id -> new ShareFetchResponseData.ShareFetchableTopicResponse().setTopicId(uuid(id))).partitions()
+      topics.computeIfAbsent(partition.topicId(), id -> new FetchedTopic().setTopicId(uuid(id))).partitions()
           .add(fetched(partition));
     }
     response.data().responses().addAll(topics.values());
@@ -84,8 +102,7 @@ final class ShareResponses {
       ShareResult.Leader leader = leader(partition);
       data.currentLeader().setLeaderId(leader == null ? -1 : leader.broker().brokerId())
           .setLeaderEpoch(leader == null ? -1 : leader.epoch());
-      topics.computeIfAbsent(partition.topicId(),
-          id -> new ShareAcknowledgeResponseData.ShareAcknowledgeTopicResponse().setTopicId(uuid(id))).partitions()
+      topics.computeIfAbsent(partition.topicId(), id -> new AcknowledgedTopic().setTopicId(uuid(id))).partitions()
           .add(data);
     }
     response.responses().addAll(topics.values());
