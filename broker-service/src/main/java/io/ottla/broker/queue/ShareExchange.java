@@ -120,7 +120,7 @@ final class ShareExchange {
     int room = Math.min(session.room(), ReadAhead.MAX_RECORDS);
     int maxRecords = Math.clamp(fetch.maxRecords(), 0, room);
     long maxWaitMs = services.pollsEnded().getAsBoolean() ? 0 : hasMoved() ? PAUSE_MS : Long.MAX_VALUE;
-    return maxRecords == 0 ? Limits.NONE
+    return maxRecords == 0 || fetch.maxBytes() <= 0 ? Limits.NONE
         : new Limits(maxRecords, fetch.wholeBatches() ? room : maxRecords, Math.max(1, memory.page(fetch.maxBytes())),
             Math.min(fetch.minBytes(), MAX_MIN_BYTES), Math.min(fetch.maxWaitMs(), maxWaitMs));
   }

@@ -225,6 +225,13 @@ class ShareFetchTest {
   }
 
   @Test
+  void aFetchOfZeroBytesAcquiresNothing() {
+    fixture.produce(0, 1);
+    assertThat(acquired(consumer.send(consumer.request(3, BOTH, List.of()).setMaxBytes(0)))).isEmpty();
+    assertThat(other.fetch(3)).containsExactly(item(0, 1));
+  }
+
+  @Test
   void leasesThatCannotBeSentDoNotCount() {
     fixture.produce(0, 3);
     fixture.readableEnd = 1;
