@@ -129,11 +129,12 @@ public final class PackedRecords extends AbstractList<Record> implements RandomA
   /** Returns the records at these indexes, without copying their keys and values. */
   public PackedRecords select(int[] indexes) {
     long[] selected = new long[indexes.length * FIELDS];
+    List<List<Header>> selectedHeaders = new ArrayList<>(indexes.length);
     for (int i = 0; i < indexes.length; i++) {
       System.arraycopy(fields, (first + Objects.checkIndex(indexes[i], count)) * FIELDS, selected, i * FIELDS, FIELDS);
+      selectedHeaders.add(headers(indexes[i]));
     }
-    return new PackedRecords(selected, chunks, Arrays.stream(indexes).mapToObj(this::headers).toList(), null, 0,
-        indexes.length);
+    return new PackedRecords(selected, chunks, selectedHeaders, null, 0, indexes.length);
   }
 
   @Override

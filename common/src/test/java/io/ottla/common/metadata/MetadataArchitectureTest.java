@@ -1,6 +1,8 @@
 package io.ottla.common.metadata;
 
 import static com.tngtech.archunit.core.domain.JavaClass.Predicates.assignableTo;
+import static com.tngtech.archunit.core.domain.JavaClass.Predicates.belongToAnyOf;
+import static com.tngtech.archunit.core.domain.JavaClass.Predicates.resideInAnyPackage;
 import static com.tngtech.archunit.core.domain.JavaCall.Predicates.target;
 import static com.tngtech.archunit.core.domain.properties.HasOwner.Predicates.With.owner;
 import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.classes;
@@ -10,6 +12,10 @@ import com.tngtech.archunit.core.importer.ImportOption;
 import com.tngtech.archunit.junit.AnalyzeClasses;
 import com.tngtech.archunit.junit.ArchTest;
 import com.tngtech.archunit.lang.ArchRule;
+import java.net.URLDecoder;
+import java.net.URLEncoder;
+import java.time.Duration;
+import java.time.format.DateTimeParseException;
 import java.util.Random;
 import java.util.Timer;
 import java.util.UUID;
@@ -18,12 +24,13 @@ import java.util.UUID;
 @AnalyzeClasses(packages = "io.ottla.common.metadata", importOptions = ImportOption.DoNotIncludeTests.class)
 class MetadataArchitectureTest {
 
+  /** The listed classes only convert text. The rest of their packages has clocks and sockets. */
   @ArchTest
-  static final ArchRule dependsOnLittle = classes().should().onlyDependOnClassesThat().resideInAnyPackage("java.lang..",
+  static final ArchRule dependsOnLittle = classes().should().onlyDependOnClassesThat(resideInAnyPackage("java.lang..",
       "java.util", "java.util.function", "java.util.stream", "java.io", "java.math", "java.nio", "java.nio.charset",
-      "java.security",
-      "org.jspecify..", "org.pcollections..", "com.fasterxml.jackson..", "io.ottla.common.id",
-      "io.ottla.common.metadata..", "io.ottla.common.security", "io.ottla.common.text");
+      "java.security", "org.jspecify..", "org.pcollections..", "com.fasterxml.jackson..", "io.ottla.common.id",
+      "io.ottla.common.metadata..", "io.ottla.common.security", "io.ottla.common.text")
+      .or(belongToAnyOf(Duration.class, DateTimeParseException.class, URLEncoder.class, URLDecoder.class)));
 
   @ArchTest
   static final ArchRule touchesNoClockChanceOrThread = noClasses().should().dependOnClassesThat()

@@ -31,7 +31,7 @@ public record ShareGroupConfigs(Map<String, String> stored) {
 
   public static final ConfigKey DEAD_LETTER_TOPIC = text("errors.deadletterqueue.topic.name", "",
       "the name of a topic, or nothing", "The `dead_letter_topic` of the group's queues.",
-      value -> value.isEmpty() || TopicName.problem(value).isEmpty() ? value : null);
+      value -> value.length() <= TopicName.MAX_LENGTH ? value : null); // the controller requires an existing topic
   public static final ConfigKey OFFSET_RESET = text("share.auto.offset.reset", LATEST,
       "earliest, latest, or by_duration: and an ISO 8601 duration that is not negative, such as by_duration:PT1H",
       "The position at which the group starts in a topic that is new to it.",
