@@ -9,7 +9,7 @@
 # With --memory, the script starts only Ottla, and prints the live heap and the threads of its brokers with a large
 # backlog and many waiting workers. Linux only.
 #   benchmarks/queues.sh [Ottla cluster options] [-- load options]
-#   benchmarks/queues.sh -- --parts share,ordered --batches 100 --warmup 40     about 6 minutes
+#   benchmarks/queues.sh -- --parts share,ordered --batches 100 --warmup 60
 #   benchmarks/queues.sh --memory [Ottla cluster options] [-- load options]     writes more than 3 GB
 # Load options, with their defaults:
 #   --parts http,share,ordered

@@ -92,18 +92,17 @@ public final class QueueBench implements Callable<Integer> {
     if (parts.contains(Part.HTTP)) {
       SequencedMap<Plan.Target, WorkQueue> queues = new LinkedHashMap<>();
       queues.put(target("Ottla", ottla), new HttpQueue(urls, new Backlog(ottla, partitions, size)));
-      queues.put(target("Kafka, commitSync", kafka), shareGroup(kafka, ShareGroup.Commit.SYNC, true));
-      queues.put(target("Kafka, next poll", kafka), shareGroup(kafka, ShareGroup.Commit.NEXT_POLL, true));
+      queues.put(target("Kafka, commitSync", kafka), shareGroup(kafka, ShareGroup.Mode.SYNC, true));
+      queues.put(target("Kafka, next poll", kafka), shareGroup(kafka, ShareGroup.Mode.NEXT_POLL, true));
       measure("HTTP workers", queues, warmup);
     }
     if (parts.contains(Part.SHARE)) {
-      for (ShareGroup.Commit commit : ShareGroup.Commit.values()) {
+      for (ShareGroup.Mode mode : ShareGroup.Mode.values()) {
         SequencedMap<Plan.Target, WorkQueue> queues = new LinkedHashMap<>();
-        queues.put(target("Ottla", ottla), shareGroup(ottla, commit, false));
-        queues.put(target("Kafka", kafka), shareGroup(kafka, commit, true));
-        // The first comparison also warms the clusters up for the second.
-        boolean sync = commit == ShareGroup.Commit.SYNC;
-        measure("Share consumers, " + (sync ? "commitSync" : "next poll"), queues, sync ? warmup : 0);
+        queues.put(target("Ottla", ottla), shareGroup(ottla, mode, false));
+        queues.put(target("Kafka", kafka), shareGroup(kafka, mode, true));
+        // The first comparison also warms the clusters up for the others.
+        measure("Share consumers, " + mode.title, queues, mode == ShareGroup.Mode.DEFAULT ? warmup : 0);
       }
     }
   }
@@ -119,8 +118,8 @@ public final class QueueBench implements Callable<Integer> {
     return new Plan.Target(name, cluster, Map.of());
   }
 
-  private ShareGroup shareGroup(Cluster cluster, ShareGroup.Commit commit, boolean rebalances) throws Exception {
-    return new ShareGroup(cluster, new Backlog(cluster, partitions, size), commit, rebalances);
+  private ShareGroup shareGroup(Cluster cluster, ShareGroup.Mode mode, boolean rebalances) throws Exception {
+    return new ShareGroup(cluster, new Backlog(cluster, partitions, size), mode, rebalances);
   }
 
   private void measure(String title, SequencedMap<Plan.Target, WorkQueue> queues, int warmupSeconds) throws Exception {

@@ -17,31 +17,39 @@ import org.apache.kafka.common.config.ConfigResource;
 import org.apache.kafka.common.errors.GroupIdNotFoundException;
 import org.apache.kafka.common.serialization.ByteArrayDeserializer;
 
-/** A share group, whose workers are share consumers with a strict limit for the records of a poll. */
+/** A share group, whose workers are share consumers. */
 final class ShareGroup implements WorkQueue {
   private static final Duration WAIT = Duration.ofMillis(100);
   private static final String HEARTBEAT_INTERVAL = "share.heartbeat.interval.ms";
 
-  /** How a worker sends its acknowledgements. */
-  enum Commit {
-    /** In a request of their own, whose response the worker waits for, as an HTTP worker does. */
-    SYNC,
-    /** With the next fetch request, which saves a round trip. */
-    NEXT_POLL
+  /** How a worker acquires and acknowledges records. */
+  enum Mode {
+    /** The client's default: it acquires whole stored batches, and acknowledges them with the next poll. */
+    DEFAULT("default mode"),
+    /** It acquires at most the limit, and waits for the result of its acknowledgements, as an HTTP worker does. */
+    SYNC("record_limit, commitSync"),
+    /** It acquires at most the limit, and acknowledges the records with the next poll. */
+    NEXT_POLL("record_limit, next poll");
+
+    final String title;
+
+    Mode(String title) {
+      this.title = title;
+    }
   }
 
   private final Cluster cluster;
   private final Backlog backlog;
-  private final Commit commit;
+  private final Mode mode;
   private final String group;
   private final boolean rebalances;
 
   /** @param rebalances whether the cluster divides the partitions among the members, as Kafka does */
-  ShareGroup(Cluster cluster, Backlog backlog, Commit commit, boolean rebalances) throws Exception {
+  ShareGroup(Cluster cluster, Backlog backlog, Mode mode, boolean rebalances) throws Exception {
     this.rebalances = rebalances;
     this.cluster = cluster;
     this.backlog = backlog;
-    this.commit = commit;
+    this.mode = mode;
     this.group = backlog.topic();
     configure("share.auto.offset.reset", "earliest", AlterConfigOp.OpType.SET);
   }
@@ -102,8 +110,8 @@ final class ShareGroup implements WorkQueue {
     Member(int batch) {
       this.batch = batch;
       consumer = new KafkaShareConsumer<>(Map.of("bootstrap.servers", cluster.bootstrapServers(), "group.id", group,
-          "share.acquire.mode", "record_limit", "max.poll.records", batch), new ByteArrayDeserializer(),
-          new ByteArrayDeserializer());
+          "share.acquire.mode", mode == Mode.DEFAULT ? "batch_optimized" : "record_limit", "max.poll.records", batch),
+          new ByteArrayDeserializer(), new ByteArrayDeserializer());
       consumer.setAcknowledgementCommitCallback(this::confirm);
       consumer.subscribe(List.of(backlog.topic()));
     }
@@ -127,11 +135,11 @@ final class ShareGroup implements WorkQueue {
 
     void poll(Duration timeout) {
       ConsumerRecords<byte[], byte[]> records = consumer.poll(timeout);
-      if (records.count() > batch) {
+      if (mode != Mode.DEFAULT && records.count() > batch) {
         throw new IllegalStateException("A poll returned " + records.count() + " records; the limit is " + batch);
       }
       records.forEach(record -> backlog.checkValue(record.value()));
-      if (commit == Commit.SYNC && !records.isEmpty()) {
+      if (mode == Mode.SYNC && !records.isEmpty()) {
         consumer.commitSync();
       }
       if (failure != null) {
