@@ -204,7 +204,7 @@ public final class QueueAdmin {
       throw ErrorCode.INCOMPLETE_REQUEST
           .exception("'dead_letter_topic' must be an existing topic other than 'topic', and must not be internal.");
     }
-    if (deadLetters != null && image.topic(deadLetters).filter(one -> one.hasSchema() || one.isTyped()).isPresent()) {
+    if (deadLetters != null && image.topic(deadLetters).filter(TopicImage::validatesRecords).isPresent()) {
       cluster.requireOnTopic(AclOperation.ALTER_CONFIGS, deadLetters); // dead letters bypass the schema
     }
     if (settings.ordered()) {

@@ -144,7 +144,7 @@ public class QueueOwners {
     }
     if (deadLetters != null) {
       needed.add(new Permission(AclOperation.WRITE, ResourceType.TOPIC, deadLetters, "the dead-letter topic"));
-      if (image.topic(deadLetters).filter(TopicImage::hasSchema).isPresent()) {
+      if (image.topic(deadLetters).filter(TopicImage::validatesRecords).isPresent()) {
         needed.add(new Permission(AclOperation.ALTER_CONFIGS, ResourceType.TOPIC, deadLetters,
             "the dead-letter topic, whose schema the copies bypass"));
       }

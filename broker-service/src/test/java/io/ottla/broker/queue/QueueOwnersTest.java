@@ -12,6 +12,7 @@ import io.ottla.broker.queue.core.Message;
 import io.ottla.broker.queue.core.QueueRules;
 import io.ottla.broker.queue.core.Settlement;
 import io.ottla.broker.queue.webhook.WebhookSender;
+import io.ottla.common.metadata.ConfigResource;
 import io.ottla.common.metadata.MetadataDelta;
 import io.ottla.common.metadata.MetadataImage;
 import io.ottla.common.metadata.MetadataLevel;
@@ -44,6 +45,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.Arguments;
 import org.junit.jupiter.params.provider.MethodSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Tests that the coordinators post records and copy dead letters only while the owner is authorized. */
 class QueueOwnersTest {
@@ -217,10 +219,13 @@ class QueueOwnersTest {
     assertThat(posted).hasSize(1);
   }
 
-  @Test
-  void aSchemaThatIsAddedLaterBlocksAnOwnerWhoCouldNotRemoveIt() {
+  @ParameterizedTest(name = "typed: {0}")
+  @ValueSource(booleans = {false, true})
+  void aSchemaThatIsAddedLaterBlocksAnOwnerWhoCouldNotRemoveIt(boolean typed) {
     create(owner(AMY), null);
-    broker.change(new MetadataRecord.SchemaRecord(broker.image().topic(SimTopics.DEAD).orElseThrow().id(), 1, "{}"));
+    broker.change(
+        typed ? new MetadataRecord.ConfigRecord(ConfigResource.topic(SimTopics.DEAD), "value.schema.validation", "id")
+            : new MetadataRecord.SchemaRecord(broker.image().topic(SimTopics.DEAD).orElseThrow().id(), 1, "{}"));
     rejectARecord();
     assertThat(deadLetters()).isZero();
     broker.change(

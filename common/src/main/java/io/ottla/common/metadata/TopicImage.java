@@ -72,6 +72,11 @@ public final class TopicImage {
     return typed;
   }
 
+  /** Returns whether produced records are validated, against the topic's own schema or against the registry. */
+  public boolean validatesRecords() {
+    return hasSchema() || typed;
+  }
+
   /** Returns this topic's replica, leader and ISR counts per broker. */
   public TopicShares shares() {
     TopicShares counted = shares;

@@ -171,7 +171,7 @@ public final class AclEnforcer {
     if (isEnabled() && request instanceof AlterQueueRequest alter && alter.action() == AlterQueueRequest.Action.PUT) {
       QueueDefinition queue = alter.definition();
       String deadLetters = queue.settings().deadLetterTopic();
-      if (deadLetters != null && image.topic(deadLetters).filter(TopicImage::hasSchema).isPresent()) {
+      if (deadLetters != null && image.topic(deadLetters).filter(TopicImage::validatesRecords).isPresent()) {
         require(image.security(), client, ALTER_CONFIGS, ResourceType.TOPIC, deadLetters);
       }
       QueueOwner owner = queue.owner();
@@ -210,7 +210,7 @@ public final class AclEnforcer {
     if (request.owner() == null || !request.owner().caller().equals(client)) {
       throw ErrorCode.NOT_AUTHORIZED.exception("Not authorized: a client cannot make another principal the owner.");
     }
-    if (image.topic(deadLetters).filter(topic -> topic.hasSchema() || topic.isTyped()).isPresent()) {
+    if (image.topic(deadLetters).filter(TopicImage::validatesRecords).isPresent()) {
       require(image.security(), client, ALTER_CONFIGS, ResourceType.TOPIC, deadLetters);
     }
     for (QueueDefinition queue : image.queues().named(request.name())) {

@@ -34,6 +34,7 @@ import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** How the active controller authorizes a queue's definition, and how the request is audited. */
 class QueueRequestAccessTest {
@@ -83,9 +84,12 @@ class QueueRequestAccessTest {
         .allMatch(forged -> errorForOwner(forged) == ErrorCode.NOT_AUTHORIZED);
   }
 
-  @Test
-  void aDeadLetterTopicWithASchemaNeedsAlterConfigs() {
-    image = MetadataFixtures.next(image, new MetadataRecord.SchemaRecord(MetadataFixtures.TOPIC, 1, "{}"));
+  @ParameterizedTest(name = "typed: {0}")
+  @ValueSource(booleans = {false, true})
+  void aDeadLetterTopicWithASchemaNeedsAlterConfigs(boolean typed) {
+    image = MetadataFixtures.next(image,
+        typed ? new MetadataRecord.ConfigRecord(ConfigResource.topic("orders"), "value.schema.validation", "id")
+            : new MetadataRecord.SchemaRecord(MetadataFixtures.TOPIC, 1, "{}"));
     assertThat(errorForOwner(null)).isEqualTo(ErrorCode.NOT_AUTHORIZED);
     image = MetadataFixtures.next(image, allow(AclOperation.ALTER_CONFIGS, ResourceType.TOPIC));
     assertThat(errorForOwner(null)).isNull();
