@@ -188,6 +188,7 @@ public final class AclEnforcer {
     }
     if (isEnabled() && request instanceof AlterResourceConfigsRequest alter) {
       requireOnDeadLetters(image, client, alter);
+      requireOnQueuesOfGroup(image, client, alter);
     }
   }
 
@@ -201,7 +202,7 @@ public final class AclEnforcer {
     }
   }
 
-  /** A client that sets a group's dead-letter topic needs the permissions to set it for each of the group's queues. */
+  /** A client that sets a group's dead-letter topic becomes the owner of the copies, which bypass a schema. */
   private void requireOnDeadLetters(MetadataImage image, Caller client, AlterResourceConfigsRequest request) {
     String deadLetters = request.newDeadLetterTopic();
     if (deadLetters == null) {
@@ -213,7 +214,16 @@ public final class AclEnforcer {
     if (image.topic(deadLetters).filter(TopicImage::validatesRecords).isPresent()) {
       require(image.security(), client, ALTER_CONFIGS, ResourceType.TOPIC, deadLetters);
     }
-    for (QueueDefinition queue : image.queues().named(request.name())) {
+  }
+
+  /** A group's setting that changes the group's queues needs the same READ permissions as a PUT of each queue. */
+  private void requireOnQueuesOfGroup(MetadataImage image, Caller client, AlterResourceConfigsRequest request) {
+    List<QueueDefinition> queues = image.queues().named(request.name());
+    if (!request.changesQueueSettings() || queues.isEmpty()) {
+      return;
+    }
+    require(image.security(), client, AclOperation.READ, ResourceType.GROUP, request.name());
+    for (QueueDefinition queue : queues) {
       try {
         require(image.security(), client, AclOperation.READ, ResourceType.TOPIC,
             image.topic(queue.topicId()).orElseThrow().name());

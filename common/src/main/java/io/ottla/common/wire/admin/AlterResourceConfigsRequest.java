@@ -38,6 +38,12 @@ public record AlterResourceConfigsRequest(ConfigResource.Type type, String name,
             .findFirst().orElse(null);
   }
 
+  /** Returns whether the request sets or resets a group's setting that is also a setting of the group's queues. */
+  public boolean changesQueueSettings() {
+    return type == ConfigResource.Type.GROUP && changes.stream()
+        .anyMatch(change -> ShareGroupConfigs.OF_QUEUES.stream().anyMatch(key -> key.name().equals(change.name())));
+  }
+
   /** Returns the entry for the audit log, which names the client itself. */
   @Override
   public String toString() {

@@ -122,6 +122,32 @@ class QueueRequestAccessTest {
     assertThatThrownBy(() -> acls.require(image, AMY, deadLetters(AMY))).hasMessageContaining("WRITE on topic dead");
   }
 
+  private void alterGroup(MetadataImage at, String setting, @Nullable String value) {
+    acls.require(at, AMY,
+        new AlterResourceConfigsRequest(ConfigResource.Type.GROUP, "jobs", List.of(new Change(setting, value)), false));
+  }
+
+  @ParameterizedTest
+  @CsvSource({"share.delivery.count.limit,1", "share.record.lock.duration.ms,1000",
+      "share.partition.max.record.locks,", "errors.deadletterqueue.topic.name,",
+      "errors.deadletterqueue.topic.name,''"})
+  void aGroupSettingThatChangesQueuesNeedsReadOnTheGroupAndOnEachTopic(String setting, @Nullable String value) {
+    MetadataRecord denyGroup = new MetadataRecord.AclRecord(new Acl(ResourceType.GROUP, "jobs", PatternType.LITERAL,
+        "User:amy", Acl.ANY, AclOperation.READ, Permission.DENY));
+    image = MetadataFixtures.next(image, allow(AclOperation.ALTER_CONFIGS, ResourceType.GROUP));
+    alterGroup(MetadataFixtures.next(image, denyGroup), setting, value); // the group has no queue yet
+
+    image = MetadataFixtures.next(image,
+        new MetadataRecord.QueueRecord(new QueueDefinition("jobs", new UUID(1, 1), 1, MetadataFixtures.TOPIC, 0,
+            "earliest", 0, List.of(), new QueueSettings(30_000, 5, List.of(0L), "dead", 10), null)));
+    alterGroup(image, setting, value);
+    image = MetadataFixtures.next(image, deny(AclOperation.READ, "orders"));
+    assertThatThrownBy(() -> alterGroup(image, setting, value)).hasMessageContaining("READ on each topic");
+    image = MetadataFixtures.next(image, denyGroup);
+    assertThatThrownBy(() -> alterGroup(image, setting, value)).hasMessageContaining("READ on group jobs");
+    alterGroup(image, ShareGroupConfigs.SESSION_TIMEOUT.name(), "50000");
+  }
+
   @Test
   void aShareConsumerNeedsOnlyReadAndCanNameOnlyTheGroupsOwner() {
     Caller admin = Caller.user("admin", "10.0.0.9");
