@@ -83,7 +83,9 @@ public final class ShareSessions implements AutoCloseable {
         Futures.await(session.close(fetch == null ? ShareAction.CLOSE : ShareAction.DETACH), CLOSE_WAIT_MS);
       } else {
         var _ = session.release(fetch == null ? List.of() : moved(fetch.forgotten()), ShareAction.DETACH);
-        session.charge();
+        if (!session.charge()) {
+          close(key); // acknowledgements have split the session's ranges; the next request gets NOT_FOUND
+        }
       }
     }
   }

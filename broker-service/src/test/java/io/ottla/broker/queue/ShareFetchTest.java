@@ -254,6 +254,18 @@ class ShareFetchTest {
   }
 
   @Test
+  void aSessionEndsAfterItsResponseIfSplitRangesExceedTheBudget() {
+    hold(50);
+    long others = fixture.account.limit() - fixture.account.used();
+    fixture.account.add(others);
+    assertThat(consumer.acknowledge(0, 49,
+        IntStream.range(0, 50).mapToObj(i -> i % 2 == 0 ? RENEW : ACCEPT).toArray(Byte[]::new))).isEqualTo(Errors.NONE);
+    assertThat(fixture.account.used()).isEqualTo(others);
+    assertThat(fixture.counts().available()).isEqualTo(25);
+    assertThat(consumer.acknowledge(0, 0, ACCEPT)).isEqualTo(Errors.SHARE_SESSION_NOT_FOUND);
+  }
+
+  @Test
   void anOrderedQueueSendsNoLeaseThatHasExpiredDuringASlowRead() {
     broker.put(queue().with(SETTINGS.withOrdering(true), null));
     fixture.produce(0, 1);
