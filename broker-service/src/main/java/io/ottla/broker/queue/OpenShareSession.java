@@ -10,6 +10,7 @@ import io.ottla.common.memory.HeldMemory;
 import io.ottla.common.metadata.MetadataImage;
 import io.ottla.common.metadata.queue.QueueDefinition;
 import io.ottla.common.metadata.queue.QueueKind;
+import io.ottla.common.security.Caller;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.HashMap;
@@ -26,22 +27,32 @@ final class OpenShareSession {
   int busyTopics = 1;
 
   private final ShareServices services;
-  private final CoordinatorRouter<QueueCalls> router;
   private final ShareMemory memory;
   private final @Nullable String user;
   private final String group;
   private final long keyBytes;
+  private Caller caller;
+  private CoordinatorRouter<QueueCalls> router;
   private long charged;
 
   /** @param user null for a caller that may use the whole memory budget */
-  OpenShareSession(ShareServices services, CoordinatorRouter<QueueCalls> router, ShareMemory memory,
-      @Nullable String user, String group, String member) {
+  OpenShareSession(ShareServices services, Caller caller, ShareMemory memory, @Nullable String user, String group,
+      String member) {
     this.services = services;
-    this.router = router;
+    this.caller = caller;
+    this.router = services.routers().apply(List.of(caller));
     this.memory = memory;
     this.user = user;
     this.group = group;
     this.keyBytes = 2L * (group.length() + member.length());
+  }
+
+  /** Forwards later calls on behalf of this caller, whose groups can change when the connection re-authenticates. */
+  void forwardAs(Caller current) {
+    if (!current.equals(caller)) {
+      caller = current;
+      router = services.routers().apply(List.of(current));
+    }
   }
 
   /** Returns the group's queue for a topic, or null if there is none yet. */

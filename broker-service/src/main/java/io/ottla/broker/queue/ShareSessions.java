@@ -52,14 +52,18 @@ public final class ShareSessions implements AutoCloseable {
   public ShareResult execute(RequestContext context, ShareRequest request, HeldMemory held, LongPredicate quota) {
     requireAccess(context, request);
     Key key = new Key(context.caller().principal(), request.group(), request.member());
+    OpenShareSession existing = sessions.get(key);
+    if (existing != null) {
+      existing.forwardAs(context.caller());
+    }
     ShareRequest.Fetch fetch = request.fetch();
     if (request.epoch() == ShareSession.OPEN && fetch != null) {
       close(key);
       if (sessions.size() == MAX_SESSIONS) {
         return limitReached(key, request);
       }
-      sessions.put(key, new OpenShareSession(services, services.routers().apply(List.of(context.caller())), memory,
-          access.limitedUser(context), request.group(), request.member()));
+      sessions.put(key, new OpenShareSession(services, context.caller(), memory, access.limitedUser(context),
+          request.group(), request.member()));
     } else if (request.epoch() == ShareSession.OPEN) {
       return ShareResult.SessionError.INVALID_EPOCH;
     }

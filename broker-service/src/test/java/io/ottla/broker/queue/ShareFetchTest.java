@@ -27,6 +27,7 @@ import io.ottla.common.security.ResourceType;
 import java.nio.ByteBuffer;
 import java.util.List;
 import java.util.Objects;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
@@ -103,6 +104,14 @@ class ShareFetchTest {
     assertThat(consumer.acknowledge(0, 0, ACCEPT)).isEqualTo(Errors.INVALID_SHARE_SESSION_EPOCH);
     consumer.epoch = 1;
     assertThat(consumer.acknowledge(0, 0, ACCEPT)).isEqualTo(Errors.NONE);
+  }
+
+  @Test
+  void theCoordinatorGetsTheGroupsOfTheLatestAuthentication() {
+    hold(1);
+    consumer.groups = Set.of("Group:shop");
+    assertThat(consumer.acknowledge(0, 0, ACCEPT)).isEqualTo(Errors.NONE);
+    assertThat(fixture.forwardedFor.getFirst().groups()).containsExactly("Group:shop");
   }
 
   @Test

@@ -41,6 +41,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Random;
+import java.util.Set;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
@@ -84,6 +85,8 @@ public final class ShareFixture {
   Runnable whileReading = () -> {};
   /** The leader's high watermark in every partition. */
   long readableEnd = Long.MAX_VALUE;
+  /** The callers of the last request to the coordinator. */
+  List<Caller> forwardedFor = List.of();
   final HeapAccount account = HeapAccount.fixed(1 << 20);
   private final ShareFacade facade;
   private final List<KafkaApi> apis;
@@ -93,10 +96,11 @@ public final class ShareFixture {
     broker = new SimQueueBroker(rules);
     broker.create(GROUP, settings);
     allow(ResourceType.GROUP, ResourceType.TOPIC);
-    QueueCalls calls = new QueueCalls() {
+    Function<List<Caller>, QueueCalls> calls = callers -> new QueueCalls() {
       @Override
       @SuppressWarnings("unchecked") // the network keeps the type of the response
       public <A> CompletableFuture<A> call(QueueCall<A> call, long timeoutMs, HeldMemory memory) {
+        forwardedFor = callers;
         return (CompletableFuture<A>) network.apply(call);
       }
     };
@@ -114,7 +118,8 @@ public final class ShareFixture {
     };
     facade = new ShareFacade(
         new ShareServices(broker,
-            _ -> new CoordinatorRouter<>(InternalTopic.QUEUES, broker, calls, _ -> calls, () -> broker.timeMs),
+            callers -> new CoordinatorRouter<>(InternalTopic.QUEUES, broker, calls.apply(callers),
+                _ -> calls.apply(callers), () -> broker.timeMs),
             (partition, ranges, maxBytes, _, _) -> read(partition, ranges, maxBytes), () -> false, () -> broker.timeMs,
             holders, Runnable::run),
         account, new Access(OwnerFixtures.SECURED, () -> security, new SimpleMeterRegistry()));
@@ -216,6 +221,7 @@ public final class ShareFixture {
   /** A connection with one member. Every request and response is serialized and parsed. */
   public final class Consumer implements KafkaSession, ClientTransport {
     String user = "alice";
+    Set<String> groups = Set.of();
     int epoch;
     boolean gone;
     LongPredicate quota = _ -> true;
@@ -282,9 +288,8 @@ public final class ShareFixture {
       short version = 2;
       AbstractRequest request =
           AbstractRequest.parseRequest(key, version, MessageUtil.toByteBufferAccessor(data, version)).request;
-      RequestContext context =
-          new RequestContext(new Authentication(Caller.user(user, "127.0.0.1"), true, () -> true), "KAFKA", this,
-              USAGE);
+      Caller caller = new Caller("User:" + user, groups, "127.0.0.1");
+      RequestContext context = new RequestContext(new Authentication(caller, true, () -> true), "KAFKA", this, USAGE);
       AbstractResponse response;
       try {
         response = apis.stream().filter(api -> api.key() == key).findFirst().orElseThrow().handler()
