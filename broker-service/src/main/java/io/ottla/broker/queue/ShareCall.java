@@ -2,6 +2,7 @@ package io.ottla.broker.queue;
 
 import io.ottla.broker.coordinator.CoordinatorRouter;
 import io.ottla.broker.coordinator.RetryPolicy;
+import io.ottla.broker.queue.core.ShareSession;
 import io.ottla.broker.queue.core.ShareSettlements;
 import io.ottla.common.error.ErrorCode;
 import io.ottla.common.error.OttlaException;
@@ -32,6 +33,7 @@ final class ShareCall {
   private final List<Long> holders = new CopyOnWriteArrayList<>();
   private volatile boolean stopped;
   private boolean repeated;
+  private long startMs;
 
   /** @param wanted returns whether the consumer still waits for records and may read them */
   record Want(List<Integer> partitions, int maxRecords, int batchLimit, int maxBytes, int minBytes, long waitMs,
@@ -40,10 +42,16 @@ final class ShareCall {
   /**
    * @param failure the reason why the coordinator's response is missing, or null
    * @param repeated whether an attempt before the last one has had an unknown outcome
+   * @param startMs the monotonic time at which the call has started
    * @param endMs the monotonic time at which the call has ended
    */
   record Outcome(QueueDefinition queue, QueueCall.Shared shared, @Nullable OttlaException failure, boolean repeated,
-      long endMs) {}
+      long startMs, long endMs) {
+    /** Returns the expiry of a lease that the call has started or renewed. */
+    ShareSession.Expiry expiry() {
+      return new ShareSession.Expiry(startMs + queue.settings().leaseMs(), endMs + queue.settings().leaseMs());
+    }
+  }
 
   ShareCall(ShareServices services, CoordinatorRouter<QueueCalls> router, QueueDefinition queue,
       List<ShareSettlements> settlements, @Nullable Want want) {
@@ -57,7 +65,8 @@ final class ShareCall {
   /** Blocks until the call has ended. Only settlements are retried beyond the wait, because a fetch is repeated. */
   Outcome run(HeldMemory memory) {
     long waitMs = want == null ? 0 : want.waitMs();
-    long waitUntilMs = services.clock().millis() + waitMs;
+    startMs = services.clock().millis();
+    long waitUntilMs = startMs + waitMs;
     RetryPolicy policy =
         new RetryPolicy(waitMs, ATTEMPT_MS, settlements.isEmpty() ? 0 : RETRY_MS, RetryPolicy::isTransient, _ -> false);
     try {
@@ -80,7 +89,7 @@ final class ShareCall {
   }
 
   private Outcome outcome(QueueCall.Shared shared, @Nullable OttlaException failure) {
-    return new Outcome(queue, shared, failure, repeated, services.clock().millis());
+    return new Outcome(queue, shared, failure, repeated, startMs, services.clock().millis());
   }
 
   CompletableFuture<Outcome> start(HeldMemory memory) {

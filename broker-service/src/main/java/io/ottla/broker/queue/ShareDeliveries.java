@@ -170,7 +170,7 @@ final class ShareDeliveries {
       withdraw(_ -> true);
     }
     deliveries.forEach((partition, delivery) -> delivery.ranges()
-        .forEach(range -> session.state.add(partition, range, nowMs + settings(partition).leaseMs())));
+        .forEach(range -> session.state.add(partition, range, outcome(partition).expiry())));
     returned.forEach(session::cleanUp);
     return deliveries;
   }

@@ -208,8 +208,8 @@ final class ShareExchange {
 
   private static OttlaException notHeld(boolean uncertain) {
     return uncertain
-        ? ErrorCode.INTERNAL.exception("The outcome is unknown: a lease has ended, but an earlier attempt may have "
-            + "applied the acknowledgements.")
+        ? ErrorCode.INTERNAL.exception("The outcome is unknown: a lease may have ended, but an earlier attempt may "
+            + "have applied the acknowledgements.")
         : ErrorCode.LEASE_LOST.exception("The consumer does not hold all of these records, so none was acknowledged. "
             + "If a lock has expired, raise share.record.lock.duration.ms or renew the lock.");
   }
@@ -299,15 +299,17 @@ final class ShareExchange {
   private void settled(ShareCall.Outcome outcome) {
     SequencedMap<TopicIdPartition, ShareSettlements> sent = topic(outcome.queue().topicId()).settlements();
     OttlaException failure = outcome.failure();
-    long renewedUntilMs = services.clock().millis() + outcome.queue().settings().leaseMs();
     int index = 0;
     for (Map.Entry<TopicIdPartition, ShareSettlements> one : sent.entrySet()) {
       TopicIdPartition partition = one.getKey();
       List<Acknowledgement> acknowledgements = request.acknowledgements().getOrDefault(partition, List.of());
       boolean uncertain = outcome.repeated() || one.getValue().repeated()
           || (failure != null && failure.code().outcome() != Outcome.REFUSED);
-      if (failure == null && outcome.shared().applied().get(index++)) {
-        session.state.settled(partition, acknowledgements, renewedUntilMs);
+      boolean applied = failure == null && outcome.shared().applied().get(index++);
+      // The coordinator confirms a retry if the record is settled. After an expiry, another consumer or the delivery
+      // limit may have settled the record instead of the earlier attempt.
+      if (applied && !(uncertain && session.state.mayHaveExpired(partition, acknowledgements, outcome.endMs()))) {
+        session.state.settled(partition, acknowledgements, outcome.expiry());
         continue;
       }
       if (uncertain) {

@@ -202,7 +202,23 @@ class ShareFetchTest {
   }
 
   @Test
+  void aRetryAfterTheLeaseIsNotConfirmedByAnotherConsumersAcknowledgement() {
+    hold(1);
+    fixture.network = _ -> {
+      fixture.network = fixture::execute;
+      fixture.advance(LEASE_MS + 1);
+      assertThat(other.fetch(1)).containsExactly(item(0, 2));
+      assertThat(other.acknowledge(0, 0, ACCEPT)).isEqualTo(Errors.NONE);
+      return CompletableFuture.failedFuture(ErrorCode.INDETERMINATE.exception("lost"));
+    };
+    assertThat(consumer.acknowledge(0, 0, REJECT)).isEqualTo(Errors.UNKNOWN_SERVER_ERROR);
+    assertThat(consumer.acknowledge(0, 0, REJECT)).isEqualTo(Errors.UNKNOWN_SERVER_ERROR);
+    assertThat(broker.topics.records(SimTopics.DEAD, 0)).isEmpty();
+  }
+
+  @Test
   void anUnknownOutcomeIsNotARejectionAndCanBeRetried() {
+    broker.put(queue().with(new QueueSettings(60_000, 4, List.of(0L), SimTopics.DEAD, 100), null));
     hold(1);
     fixture.network = call -> {
       fixture.execute(call);

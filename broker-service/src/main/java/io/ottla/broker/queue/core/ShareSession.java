@@ -29,12 +29,15 @@ public final class ShareSession {
   private static final int FREE_RANGES = 16;
   /** The default time for which the Java client retries a commit. */
   private static final long RETRY_MS = 60_000;
-  private static final int RANGE_BYTES = 320;
+  private static final int RANGE_BYTES = 352;
   private static final int PARTITION_BYTES = 104;
   private static final int SESSION_BYTES = 512;
 
+  /** The bounds of the time at which a lease expires. The coordinator starts the lease at some time during a call. */
+  public record Expiry(long earliestMs, long latestMs) {}
+
   /** @param uncertain whether an acknowledgement of the range has had an unknown outcome */
-  private record Held(Acquired range, long expiryMs, boolean uncertain) {}
+  private record Held(Acquired range, Expiry expiry, boolean uncertain) {}
 
   private final Set<TopicIdPartition> partitions = new TreeSet<>();
   private final Map<TopicIdPartition, NavigableMap<Long, Held>> held = new HashMap<>();
@@ -89,7 +92,7 @@ public final class ShareSession {
   public void expire(long nowMs) {
     for (TopicIdPartition partition : holding()) {
       overlapping(partition, 0, Long.MAX_VALUE).stream()
-          .filter(one -> one.expiryMs() + (one.uncertain() ? RETRY_MS : 0) < nowMs)
+          .filter(one -> one.expiry().latestMs() + (one.uncertain() ? RETRY_MS : 0) < nowMs)
           .forEach(one -> remove(partition, one));
     }
   }
@@ -100,9 +103,9 @@ public final class ShareSession {
   }
 
   /** Records a delivery, which replaces an earlier delivery of the same records. */
-  public void add(TopicIdPartition partition, Acquired range, long expiryMs) {
+  public void add(TopicIdPartition partition, Acquired range, Expiry expiry) {
     cut(partition, range.first(), range.last());
-    put(partition, new Held(range, expiryMs, false));
+    put(partition, new Held(range, expiry, false));
   }
 
   /** Returns the settlements for a partition's acknowledgements, or null unless the consumer holds every offset. */
@@ -128,12 +131,20 @@ public final class ShareSession {
         .anyMatch(one -> overlapping(partition, one.first(), one.last()).stream().anyMatch(Held::uncertain));
   }
 
+  /** Returns whether the lease of a record that these acknowledgements accept or reject may have expired. */
+  public boolean mayHaveExpired(TopicIdPartition partition, List<Acknowledgement> acknowledgements, long nowMs) {
+    return acknowledgements.stream()
+        .filter(one -> one.action() == ShareAction.ACCEPT || one.action() == ShareAction.REJECT)
+        .flatMap(one -> overlapping(partition, one.first(), one.last()).stream())
+        .anyMatch(part -> part.expiry().earliestMs() <= nowMs);
+  }
+
   /** Records that acknowledgements are durable. */
-  public void settled(TopicIdPartition partition, List<Acknowledgement> acknowledgements, long renewedUntilMs) {
+  public void settled(TopicIdPartition partition, List<Acknowledgement> acknowledgements, Expiry renewed) {
     for (Acknowledgement one : acknowledgements) {
       for (Held part : cut(partition, one.first(), one.last())) {
         if (one.action() == ShareAction.RENEW) {
-          put(partition, new Held(part.range(), renewedUntilMs, false));
+          put(partition, new Held(part.range(), renewed, false));
         }
       }
     }
@@ -143,7 +154,7 @@ public final class ShareSession {
   public void markUncertain(TopicIdPartition partition, List<Acknowledgement> acknowledgements) {
     for (Acknowledgement one : acknowledgements) {
       cut(partition, one.first(), one.last())
-          .forEach(part -> put(partition, new Held(part.range(), part.expiryMs(), true)));
+          .forEach(part -> put(partition, new Held(part.range(), part.expiry(), true)));
     }
   }
 
@@ -174,12 +185,12 @@ public final class ShareSession {
       Acquired range = one.range();
       remove(partition, one);
       if (range.first() < first) {
-        put(partition, new Held(range.slice(range.first(), first - 1), one.expiryMs(), one.uncertain()));
+        put(partition, new Held(range.slice(range.first(), first - 1), one.expiry(), one.uncertain()));
       }
       if (range.last() > last) {
-        put(partition, new Held(range.slice(last + 1, range.last()), one.expiryMs(), one.uncertain()));
+        put(partition, new Held(range.slice(last + 1, range.last()), one.expiry(), one.uncertain()));
       }
-      removed.add(new Held(within(range, first, last), one.expiryMs(), one.uncertain()));
+      removed.add(new Held(within(range, first, last), one.expiry(), one.uncertain()));
     }
     return removed;
   }
