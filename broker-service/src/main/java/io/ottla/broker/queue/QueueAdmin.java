@@ -28,6 +28,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.LongSupplier;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
@@ -140,8 +141,12 @@ public final class QueueAdmin {
     }
   }
 
-  /** @param created whether the request has created the queue */
-  public record Put(boolean created, Described description, List<String> warnings) {}
+  /** @param replaced the previous definition, or null if the request has created the queue */
+  public record Put(@Nullable QueueDefinition replaced, Described description, List<String> warnings) {
+    public boolean created() {
+      return replaced == null;
+    }
+  }
 
   /** Returns the waits of a queue whose settings the caller is about to replace, or none if it does not exist. */
   public List<Long> retryDelaysMs(String name, String topic) {
@@ -166,10 +171,10 @@ public final class QueueAdmin {
       boolean shareGroup) {
     QueueNames.requireValid(cluster, name, shareGroup);
     TopicImage topic = validate(name, topicName, settings, push);
-    boolean[] created = {false};
+    AtomicReference<@Nullable QueueDefinition> replaced = new AtomicReference<>();
     QueueDefinition stored = change(AlterQueueRequest.Action.PUT, () -> {
       QueueDefinition current = QueueNames.replaced(cluster.image(), name, topic, shareGroup);
-      created[0] = current == null;
+      replaced.set(current);
       QueueDefinition next =
           current == null ? create(name, topic, start, settings, push) : replace(current, settings, push);
       if (current == null && shareGroup) {
@@ -178,10 +183,12 @@ public final class QueueAdmin {
       return new AuthorizedQueues.Found(next.ownedBy(shared.owners().ownerFor(cluster.caller(), cluster.image())),
           topicName);
     });
-    return new Put(created[0],
+    return new Put(replaced.get(),
         withStatus(new AuthorizedQueues.Found(stored, topicName), shared.clock().millis() + STATUS_WAIT_MS),
-        Stream.concat(created[0] && start instanceof QueueStart.AtTime time ? time.warnings("start").stream()
-            : Stream.<String>empty(), QueueWarnings.of(stored, cluster.image()).stream()).toList());
+        Stream
+            .concat(replaced.get() == null && start instanceof QueueStart.AtTime time ? time.warnings("start").stream()
+                : Stream.<String>empty(), QueueWarnings.of(stored, cluster.image()).stream())
+            .toList());
   }
 
   private TopicImage validate(String name, String topicName, QueueSettings settings, @Nullable PushSettings push) {

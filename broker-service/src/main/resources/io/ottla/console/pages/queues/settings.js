@@ -104,6 +104,9 @@ function parse({ type }, text) {
   }
 }
 
+/** The broker warns if a request removes one of these settings by omitting it. An older broker rejects the fields. */
+const EXPLICIT_DEFAULTS = { ordering: 'none', filter: null, rate_limit_per_second: null };
+
 /**
  * Returns the request that creates a queue or replaces its settings. Without `headers`, the stored headers are kept.
  *
@@ -112,7 +115,8 @@ function parse({ type }, text) {
  * @param {Values} values
  * @param {unknown} [start]
  */
-function putCall(kind, { name, topic, share_group }, values, start) {
+function putCall(kind, queue, values, start) {
+  const { name, topic, share_group } = queue;
   /** @type {Record<string, any>} */
   const json = {
     topic,
@@ -121,6 +125,11 @@ function putCall(kind, { name, topic, share_group }, values, start) {
     dead_letter_topic: values.dead_letter_topic?.trim() || undefined,
     ...(values.remove_headers ? { headers: {} } : {}),
   };
+  for (const [setting, value] of Object.entries(EXPLICIT_DEFAULTS)) {
+    if (setting in queue) {
+      json[setting] ??= value;
+    }
+  }
   // The body selects one of a share group's queues.
   const path = pathOf(kind, { name }) + queryString({ share_group });
   return { method: 'PUT', path, json, secrets: Object.values(json.headers ?? {}) };

@@ -67,6 +67,29 @@ class QueueControlApiTest {
         .isEqualTo("201");
   }
 
+  private static List<String> warnings(String path, String body, String containing) throws Exception {
+    HttpResponse<String> response = send("PUT", path, body);
+    json(response);
+    return response.headers().allValues("Warning").stream().filter(warning -> warning.contains(containing)).toList();
+  }
+
+  @Test
+  void onlyAnOmittedFieldWarnsThatItRemovesADeliverySetting() throws Exception {
+    raiseLevel();
+    for (String path : List.of(QUEUE, "/subscriptions/hook")) {
+      boolean isQueue = path.equals(QUEUE);
+      String base = isQueue ? "{'topic':'work'" : HOOK;
+      String all = base + ",'ordering':'key','filter':'a'" + (isQueue ? "}" : ",'rate_limit_per_second':5}");
+      String defaults = base + ",'ordering':'none','filter':null" + (isQueue ? "}" : ",'rate_limit_per_second':null}");
+      for (String body : List.of(all, all, defaults, base + "}", all)) {
+        assertThat(warnings(path, body, "was removed")).as(body).isEmpty();
+      }
+      assertThat(warnings(path, base + "}", "was removed")).hasSize(isQueue ? 2 : 3).asString()
+          .contains("'ordering'", "'filter'");
+      assertThat(ApiServer.get(path).body()).contains("\"ordering\":\"none\",\"filter\":null");
+    }
+  }
+
   @Test
   void aPauseAcceptsSettlementsAndSurvivesAPutAndASeek() throws Exception {
     raiseLevel();

@@ -48,6 +48,7 @@ public final class QueuesController {
   @JsonIgnoreProperties({"needs_owner", "blocked_reason", "dead_letter_error", "restoring", "key_backlogs",
       "share_group",
       "members"})
+  @SuppressWarnings("NullableOptional") // null is an absent field, and an empty value is a JSON null
   record QueueRequest(String topic,
       @Schema(types = {
           "string", "integer"},
@@ -65,7 +66,7 @@ public final class QueuesController {
           + "and each further failed delivery. The last wait repeats.") List<Long> retryMs,
       @Schema(allowableValues = {"none", "key"}, defaultValue = "none",
           description = QueueFields.ORDERING) @Nullable String ordering,
-      @Schema(description = QueueFields.FILTER) @Nullable String filter,
+      @Schema(description = QueueFields.FILTER) @Nullable Optional<String> filter,
       @Schema(description = "Has no effect: use `pause` and `resume`. A client can send a description's value "
           + "back.") @Nullable Boolean paused,
       @Schema(description = QueueFields.REQUEST_OWNER) @Nullable String owner){
@@ -74,7 +75,7 @@ public final class QueuesController {
           (int) QueueFields.number("max_deliveries", maxDeliveries, Math.max(5, waits.size() + 1), 1, 1000), waits,
           deadLetterTopic,
           (int) QueueFields.number("max_in_flight", maxInFlight, 2000, 1, 100_000), QueueFields.ordered(ordering),
-          QueueFields.filter(filter));
+          QueueFields.filter(filter == null ? null : filter.orElse(null)));
     }
   }
 
@@ -162,6 +163,7 @@ public final class QueuesController {
             warnings::add);
     QueueAdmin.Put put =
         queues.put(queue, topic, QueueFields.start("start", body.start()), body.settings(waits), null, shareGroup);
+    warnings.addAll(QueueResponses.removedSettings(put, body.ordering() != null, body.filter() != null, false));
     if (body.paused() != null && body.paused() != put.description().found().queue().pausedNow()) {
       warnings.add("'paused' is ignored. To change it, use the queue's endpoints 'pause' and 'resume'.");
     }

@@ -24,11 +24,13 @@ import io.swagger.v3.oas.annotations.Operation;
 import io.swagger.v3.oas.annotations.media.Schema;
 import io.swagger.v3.oas.annotations.responses.ApiResponse;
 import io.swagger.v3.oas.annotations.tags.Tag;
+import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 import org.springframework.http.ResponseEntity;
 import org.springframework.web.bind.annotation.DeleteMapping;
@@ -60,6 +62,7 @@ public final class SubscriptionsController {
   // A client may send a description back without removing the fields that it does not know.
   @JsonIgnoreProperties({"needs_owner", "blocked_reason", "dead_letter_error", "throttled_until", "restoring",
       "key_backlogs"})
+  @SuppressWarnings("NullableOptional") // null is an absent field, and an empty value is a JSON null
   record PushRequest(String topic,
       @Schema(description = "Must be allowed by the broker setting `webhook.allowed.destinations`.") String url,
       @Schema(types = {
@@ -79,8 +82,8 @@ public final class SubscriptionsController {
       @Schema(description = DECODE) @Nullable Boolean decode,
       @Schema(allowableValues = {"none", "key"}, defaultValue = "none",
           description = QueueFields.ORDERING) @Nullable String ordering,
-      @Schema(description = QueueFields.FILTER) @Nullable String filter,
-      @Schema(minimum = "1", maximum = "100000", description = RATE_LIMIT) @Nullable Long rateLimitPerSecond,
+      @Schema(description = QueueFields.FILTER) @Nullable Optional<String> filter,
+      @Schema(minimum = "1", maximum = "100000", description = RATE_LIMIT) @Nullable Optional<Long> rateLimitPerSecond,
       @Schema(description = "Up to 20 custom request headers. If absent, an existing subscription keeps its headers, "
           + "and its URL cannot change while it has any.") @Nullable Map<String, String> headers,
       @Schema(description = "Only with the start position `restore`: the headers whose values must be set before the "
@@ -93,8 +96,8 @@ public final class SubscriptionsController {
       }
       return new PushSettings(QueueFields.required("url", url),
           (int) QueueFields.number("timeout_ms", timeoutMs, 15_000, 1_000, 30_000), secret, decode,
-          rateLimitPerSecond == null ? null
-              : (int) QueueFields.number("rate_limit_per_second", rateLimitPerSecond, 0, 1, 100_000),
+          rateLimitPerSecond == null || rateLimitPerSecond.isEmpty() ? null
+              : (int) QueueFields.number("rate_limit_per_second", rateLimitPerSecond.get(), 0, 1, 100_000),
           customHeaders());
     }
 
@@ -110,7 +113,7 @@ public final class SubscriptionsController {
       List<Long> waits = RetryFields.waits(Objects.requireNonNullElse(retryMs, DEFAULT_RETRY_MS), 100);
       return new QueueSettings(push().timeoutMs() + LEASE_MARGIN_MS, waits.size() + 1, waits, deadLetterTopic,
           (int) QueueFields.number("max_in_flight", maxInFlight, 10, 1, 100), QueueFields.ordered(ordering),
-          QueueFields.filter(filter));
+          QueueFields.filter(filter == null ? null : filter.orElse(null)));
     }
 
     @Override
@@ -219,11 +222,12 @@ public final class SubscriptionsController {
     QueueAdmin.Put put = queues.put(subscription, QueueFields.required("topic", body.topic()),
         QueueFields.start("start", body.start()), body.settings(), body.push());
     PushResource saved = PushResource.of(put.description(), put.created());
-    boolean ignoresNames =
-        body.headers() == null && body.headerNames() != null && !body.headerNames().equals(saved.headerNames());
-    return QueueResponses.saved(put, body.owner(),
-        ignoresNames ? List.of("'header_names' is ignored. To change the headers, specify 'headers'.") : List.of())
-        .body(saved);
+    List<String> warnings = new ArrayList<>(QueueResponses.removedSettings(put, body.ordering() != null,
+        body.filter() != null, body.rateLimitPerSecond() != null));
+    if (body.headers() == null && body.headerNames() != null && !body.headerNames().equals(saved.headerNames())) {
+      warnings.add("'header_names' is ignored. To change the headers, specify 'headers'.");
+    }
+    return QueueResponses.saved(put, body.owner(), warnings).body(saved);
   }
 
   // Generated clients use this id. The id without the suffix belongs to the subscription of a consumer.
