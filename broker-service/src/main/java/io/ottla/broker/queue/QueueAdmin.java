@@ -66,9 +66,10 @@ public final class QueueAdmin {
    * @param hidesDeadLetterTopic whether the queue has a dead-letter topic that the caller may not describe
    * @param needsOwner see {@link QueueOwners#needsOwner}
    * @param blockedReason why the queue is held, or see {@link QueueOwners#blockedReason}
+   * @param hasDeliverySettings whether the metadata level enables ordering, filters, pausing, rate limits and headers
    */
   public record Described(AuthorizedQueues.Found found, QueueCall.@Nullable Status status, boolean hidesDeadLetterTopic,
-      boolean needsOwner, @Nullable String blockedReason) {
+      boolean needsOwner, @Nullable String blockedReason, boolean hasDeliverySettings) {
     /** No topic can have this name, so a client that sends it back fails instead of removing the setting. */
     public static final String HIDDEN = "(hidden)";
 
@@ -118,7 +119,8 @@ public final class QueueAdmin {
     String deadLetters = queue.settings().deadLetterTopic();
     return new Described(found, status, deadLetters != null && !cluster.allows(AclOperation.DESCRIBE, deadLetters),
         shared.owners().needsOwner(queue), status != null && status.held() ? QueueCall.Status.HELD_REASON
-            : shared.owners().blockedReason(queue, cluster.image()));
+            : shared.owners().blockedReason(queue, cluster.image()),
+        cluster.image().level() >= MetadataLevel.RELEASE_0_3);
   }
 
   public List<Described> list(QueueKind kind) {

@@ -11,7 +11,7 @@ import java.util.Optional;
 
 /** A client that administers either queues or push subscriptions, which have the same REST endpoints. */
 public final class QueueClient {
-  /** A broker that supports order by key, filters and share groups has this field in every description. */
+  /** Every description has this field from metadata level 4, which enables ordering, filters and share groups. */
   public static final String ORDERING = "ordering";
   /** The settings that a broker of version 0.2 lacks. */
   public static final List<String> DELIVERY_SETTINGS =

@@ -91,6 +91,18 @@ class QueueControlApiTest {
   }
 
   @Test
+  void descriptionsHaveTheDeliverySettingsOnlyFromLevel4() throws Exception {
+    String hook = "/subscriptions/hook";
+    assertThat(List.of(json(send("PUT", hook, HOOK + "}")), json(ApiServer.get(hook)), json(ApiServer.get(QUEUE))))
+        .allSatisfy(description -> assertThat(description.fieldNames()).toIterable()
+            .doesNotContain("ordering", "filter", "paused", "rate_limit_per_second", "header_names"));
+    raiseLevel();
+    assertThat(ApiServer.get(QUEUE).body().replace("\"", "")).contains("ordering:none,filter:null,paused:false");
+    assertThat(ApiServer.get(hook).body().replace("\"", ""))
+        .contains("ordering:none,filter:null,rate_limit_per_second:null,header_names:[]");
+  }
+
+  @Test
   void aPauseAcceptsSettlementsAndSurvivesAPutAndASeek() throws Exception {
     raiseLevel();
     append(cluster, 2);

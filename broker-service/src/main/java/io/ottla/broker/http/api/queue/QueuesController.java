@@ -89,15 +89,19 @@ public final class QueuesController {
       + "'counts':{'available':7,'leased':2,'delayed':0,'dead':1}}")
   @Required({"name", "topic", "start", "lease_ms", "max_deliveries", "retry_delay_ms", "dead_letter_topic",
       "max_in_flight", "counts"})
+  @SuppressWarnings("NullableOptional") // null is an absent field, and an empty value is a JSON null
   record QueueResource(String name, String topic, @Schema(types = {
       "string", "integer"}) Object start, int leaseMs,
       int maxDeliveries, @Schema(description = "The first wait.") long retryDelayMs,
       @JsonInclude(JsonInclude.Include.NON_EMPTY) @Schema(
           description = "All waits. Absent if the queue has only one.") List<Long> retryMs,
       @Nullable String deadLetterTopic, int maxInFlight,
-      @Schema(allowableValues = {"none", "key"}, description = QueueFields.ORDERING) String ordering,
-      @Schema(description = QueueFields.FILTER) @Nullable String filter,
-      @Schema(description = "True while the queue leases no records.") boolean paused,
+      @JsonInclude(JsonInclude.Include.NON_NULL) @Schema(allowableValues = {"none", "key"},
+          description = QueueFields.ORDERING + QueueFields.FROM_LEVEL_4) @Nullable String ordering,
+      @JsonInclude(JsonInclude.Include.NON_NULL) @Schema(types = {"string", "null"},
+          description = QueueFields.FILTER + QueueFields.FROM_LEVEL_4) @Nullable Optional<String> filter,
+      @JsonInclude(JsonInclude.Include.NON_NULL) @Schema(
+          description = "True while the queue leases no records." + QueueFields.FROM_LEVEL_4) @Nullable Boolean paused,
       @JsonInclude(JsonInclude.Include.NON_DEFAULT) @Schema(
           description = "True if the queue was created for a share group.") boolean shareGroup,
       @JsonInclude(JsonInclude.Include.NON_NULL) @Schema(description = QueueFields.OWNER) @Nullable String owner,
@@ -126,7 +130,9 @@ public final class QueuesController {
       return new QueueResource(queue.name(), described.found().topic(), QueueFields.start(queue), settings.leaseMs(),
           settings.maxDeliveries(), settings.retryDelayMs(1),
           settings.retryDelaysMs().size() > 1 ? settings.retryDelaysMs() : List.of(), described.deadLetterTopic(),
-          settings.maxInFlight(), QueueFields.ordering(settings), settings.filter(), queue.pausedNow(),
+          settings.maxInFlight(), QueueFields.fromLevel4(described, QueueFields.ordering(settings)),
+          QueueFields.fromLevel4(described, Optional.ofNullable(settings.filter())),
+          QueueFields.fromLevel4(described, queue.pausedNow()),
           queue.ofShareGroup(), described.owner(), described.needsOwner(), described.blockedReason(),
           QueueBodies.Counts.of(status), QueueBodies.Backlog.of(status), described.deadLetterError(),
           status == null ? List.of() : status.unavailable(),

@@ -131,14 +131,19 @@ public final class SubscriptionsController {
       + "'counts':{'available':0,'leased':1,'delayed':0,'dead':0},'last_failure':null}")
   @Required({"name", "topic", "url", "start", "dead_letter_topic", "retry_ms", "timeout_ms", "max_in_flight", "state",
       "counts", "last_failure"})
+  @SuppressWarnings("NullableOptional") // null is an absent field, and an empty value is a JSON null
   record PushResource(String name, String topic, String url, @Schema(types = {
       "string", "integer"}) Object start,
       @Nullable String deadLetterTopic, List<Long> retryMs, int timeoutMs, int maxInFlight,
       @JsonInclude(JsonInclude.Include.NON_NULL) @Schema(description = DECODE) @Nullable Boolean decode,
-      @Schema(allowableValues = {"none", "key"}, description = QueueFields.ORDERING) String ordering,
-      @Schema(description = QueueFields.FILTER) @Nullable String filter,
-      @Schema(description = RATE_LIMIT) @Nullable Integer rateLimitPerSecond,
-      @Schema(description = HEADER_NAMES) List<String> headerNames,
+      @JsonInclude(JsonInclude.Include.NON_NULL) @Schema(allowableValues = {"none", "key"},
+          description = QueueFields.ORDERING + QueueFields.FROM_LEVEL_4) @Nullable String ordering,
+      @JsonInclude(JsonInclude.Include.NON_NULL) @Schema(types = {"string", "null"},
+          description = QueueFields.FILTER + QueueFields.FROM_LEVEL_4) @Nullable Optional<String> filter,
+      @JsonInclude(JsonInclude.Include.NON_NULL) @Schema(types = {"integer", "null"},
+          description = RATE_LIMIT + QueueFields.FROM_LEVEL_4) @Nullable Optional<Integer> rateLimitPerSecond,
+      @JsonInclude(JsonInclude.Include.NON_NULL) @Schema(
+          description = HEADER_NAMES + QueueFields.FROM_LEVEL_4) @Nullable List<String> headerNames,
       @Schema(allowableValues = {"active", "paused", "disabled"}) String state,
       @JsonInclude(JsonInclude.Include.NON_NULL) @Schema(description = QueueFields.OWNER) @Nullable String owner,
       @JsonInclude(JsonInclude.Include.NON_DEFAULT) @Schema(description = QueueFields.NEEDS_OWNER) boolean needsOwner,
@@ -167,9 +172,11 @@ public final class SubscriptionsController {
           .forEach(header -> headers.put(header.name(), header.value()));
       return new PushResource(queue.name(), described.found().topic(), webhook.url(), QueueFields.start(queue),
           described.deadLetterTopic(), queue.settings().retryDelaysMs(), webhook.timeoutMs(),
-          queue.settings().maxInFlight(), webhook.decode(), QueueFields.ordering(queue.settings()),
-          queue.settings().filter(), webhook.rateLimitPerSecond(),
-          webhook.customHeaders().stream().map(Webhook.Header::name).toList(),
+          queue.settings().maxInFlight(), webhook.decode(),
+          QueueFields.fromLevel4(described, QueueFields.ordering(queue.settings())),
+          QueueFields.fromLevel4(described, Optional.ofNullable(queue.settings().filter())),
+          QueueFields.fromLevel4(described, Optional.ofNullable(webhook.rateLimitPerSecond())),
+          QueueFields.fromLevel4(described, webhook.customHeaders().stream().map(Webhook.Header::name).toList()),
           webhook.state().name().toLowerCase(Locale.ROOT),
           described.owner(), described.needsOwner(), described.blockedReason(),
           QueueBodies.Counts.of(status), QueueBodies.Backlog.of(status), described.deadLetterError(),
@@ -224,7 +231,8 @@ public final class SubscriptionsController {
     PushResource saved = PushResource.of(put.description(), put.created());
     List<String> warnings = new ArrayList<>(QueueResponses.removedSettings(put, body.ordering() != null,
         body.filter() != null, body.rateLimitPerSecond() != null));
-    if (body.headers() == null && body.headerNames() != null && !body.headerNames().equals(saved.headerNames())) {
+    if (body.headers() == null && body.headerNames() != null
+        && !body.headerNames().equals(Objects.requireNonNullElse(saved.headerNames(), List.of()))) {
       warnings.add("'header_names' is ignored. To change the headers, specify 'headers'.");
     }
     return QueueResponses.saved(put, body.owner(), warnings).body(saved);
