@@ -103,6 +103,16 @@ class QueueControlApiTest {
   }
 
   @Test
+  void shareGroupInTheBodyWarnsIfItDiffersFromTheStoredValue() throws Exception {
+    raiseLevel();
+    String shared = "{'topic':'work','share_group':true}";
+    assertThat(warnings(QUEUE, shared, "'share_group'")).hasSize(1);
+    assertThat(warnings(QUEUE, shared.replace("true", "false"), "'share_group'")).isEmpty();
+    assertThat(warnings("/queues/group?share_group=true", shared, "'share_group'")).isEmpty();
+    assertThat(warnings("/queues/group", shared.replace("true", "false"), "'share_group'")).hasSize(1);
+  }
+
+  @Test
   void aPauseAcceptsSettlementsAndSurvivesAPutAndASeek() throws Exception {
     raiseLevel();
     append(cluster, 2);

@@ -45,9 +45,7 @@ import org.springframework.web.bind.annotation.RestController;
 public final class QueuesController {
   @Required("topic")
   // A client may send a description back without removing the fields that it does not know.
-  @JsonIgnoreProperties({"needs_owner", "blocked_reason", "dead_letter_error", "restoring", "key_backlogs",
-      "share_group",
-      "members"})
+  @JsonIgnoreProperties({"needs_owner", "blocked_reason", "dead_letter_error", "restoring", "key_backlogs", "members"})
   @SuppressWarnings("NullableOptional") // null is an absent field, and an empty value is a JSON null
   record QueueRequest(String topic,
       @Schema(types = {
@@ -69,6 +67,8 @@ public final class QueuesController {
       @Schema(description = QueueFields.FILTER) @Nullable Optional<String> filter,
       @Schema(description = "Has no effect: use `pause` and `resume`. A client can send a description's value "
           + "back.") @Nullable Boolean paused,
+      @Schema(description = "Has no effect: use the query parameter. A client can send a description's value "
+          + "back.") @Nullable Boolean shareGroup,
       @Schema(description = QueueFields.REQUEST_OWNER) @Nullable String owner){
     QueueSettings settings(List<Long> waits) {
       return new QueueSettings((int) QueueFields.leaseMs(leaseMs, 30_000),
@@ -172,6 +172,10 @@ public final class QueuesController {
     warnings.addAll(QueueResponses.removedSettings(put, body.ordering() != null, body.filter() != null, false));
     if (body.paused() != null && body.paused() != put.description().found().queue().pausedNow()) {
       warnings.add("'paused' is ignored. To change it, use the queue's endpoints 'pause' and 'resume'.");
+    }
+    if (body.shareGroup() != null && body.shareGroup() != put.description().found().queue().ofShareGroup()) {
+      warnings.add("'share_group' in the body is ignored. To set it, create the queue with the query parameter "
+          + "'share_group'.");
     }
     return QueueResponses.saved(put, body.owner(), warnings).body(QueueResource.of(put.description()));
   }
