@@ -137,6 +137,18 @@ class QueueCommandsTest {
   }
 
   @Test
+  void anOlderBrokerIsNotSentTheDefaultsOfSettingsThatItLacks() {
+    SERVER.answer("/subscriptions/s", "{\"topic\":\"t\"}");
+    SERVER.stubFor(put("/subscriptions/s").willReturn(okJson("{}")));
+    SERVER.stubFor(put("/queues/new").willReturn(jsonResponse(QUEUE, 201)));
+    run("subscriptions alter s --ordering none --no-filter --no-rate-limit --no-headers");
+    run("subscriptions alter s --ordering key --filter none");
+    run("queues create new --topic t --ordering none");
+    assertThat(changes()).containsExactly("{\"topic\":\"t\"}",
+        "{\"topic\":\"t\",\"ordering\":\"key\",\"filter\":\"none\"}", "{\"topic\":\"t\",\"start\":\"earliest\"}");
+  }
+
+  @Test
   void headerValuesAreReadFromAFileAndNeverPrinted() throws IOException {
     SERVER.stubFor(put("/subscriptions/s").willReturn(jsonResponse("{\"headers\":{\"A\":\"b:hush\"}}", 201)));
     Path file = Files.writeString(home.resolve("headers"), "A: b:hush \r\n\r\nC:d\n");
