@@ -237,6 +237,31 @@ class QueueFilterTest {
   }
 
   @Test
+  void theWaitOfRecordsThatCannotBeEvaluatedGrowsWithTheirNumberAndEndsWithANewFilter() {
+    broker.put(queue.definition()
+        .with(new QueueSettings(10_000, 2, List.of(0L), null, 2_000).withFilter("value.id > 5"), null));
+    IntStream.range(0, 1_000).forEach(
+        i -> broker.topics.append(SimTopics.WORK, i % 2, new Record(0, 0, null, DecodeFixtures.order(7), List.of())));
+    assertThat(queue.receive()).isEmpty();
+    broker.put(queue.definition().pausing(true));
+    pass(30_000);
+    assertThat(queue.counts().delayed()).isEqualTo(999);
+
+    pass(100_000);
+    queue.failOver();
+    assertThat(queue.counts().delayed()).isZero();
+    broker.put(queue.definition().pausing(false));
+    assertThat(queue.receive()).isEmpty();
+    broker.put(queue.definition().pausing(true));
+    pass(129_000);
+    assertThat(queue.counts().delayed()).isEqualTo(1_000);
+
+    broker.put(queue.definition().pausing(false));
+    setFilter(null);
+    assertThat(queue.receive()).hasSize(1_000);
+  }
+
+  @Test
   void aRedrivenCopyIsTestedAsItsOriginal() {
     produce("a", "b");
     queue.drain(REJECT);

@@ -3,6 +3,7 @@ package io.ottla.broker.queue.core;
 import io.ottla.broker.coordinator.core.Now;
 import io.ottla.common.metadata.queue.QueueSettings;
 import io.ottla.common.record.Record;
+import java.util.function.Predicate;
 
 /**
  * The state machine of the records of one {@link QueuePartition}.
@@ -22,6 +23,11 @@ final class Deliveries {
   /** No worker paces the retries of a record whose filter cannot be evaluated. */
   private static final long MIN_FILTER_RETRY_MS = 1_000;
   private static final long UNLIMITED_FILTER_RETRY_MS = 30_000;
+  /**
+   * Each retry can need its own read, and the lowest offsets are read first. The wait therefore grows by this time for
+   * each other such record, so that a pass over all of them ends before the first one is due again.
+   */
+  private static final long FILTER_RETRY_SPACING_MS = 100;
 
   private final QueueState queue;
   private final QueuePartition partition;
@@ -37,6 +43,7 @@ final class Deliveries {
     if (entry.state != Entry.State.AVAILABLE || entry.isBlocked() || entry.offset != record.offset()) {
       throw new IllegalStateException("offset " + record.offset() + " cannot be leased in the state " + entry.state);
     }
+    queue.countReturned(entry, -1); // the holder changes without an unlink
     entry.deliveries++;
     entry.holder = holder;
     entry.timestampMs = record.timestamp();
@@ -98,7 +105,7 @@ final class Deliveries {
   void failFilter(Entry entry, String reason, Now now) {
     partition.unlink(entry);
     if (queue.definition().settings().deadLetterTopic() == null) {
-      retry(entry, Entry.RETURNED, UNLIMITED_FILTER_RETRY_MS, now);
+      retry(entry, Entry.RETURNED, UNLIMITED_FILTER_RETRY_MS + FILTER_RETRY_SPACING_MS * queue.returned(), now);
       return;
     }
     entry.deliveries++;
@@ -128,7 +135,16 @@ final class Deliveries {
 
   /** Ends the delays that follow failed attempts. The delays that producers have set stay. */
   void endRetryDelays() {
-    for (Entry entry : entries.delayed().stream().filter(Entry::isRetry).toList()) {
+    endDelays(Entry::isRetry);
+  }
+
+  /** Ends the delays that follow attempts which did not count, such as those of {@link #failFilter}. */
+  void endReturnDelays() {
+    endDelays(entry -> entry.holder == Entry.RETURNED);
+  }
+
+  private void endDelays(Predicate<Entry> which) {
+    for (Entry entry : entries.delayed().stream().filter(which).toList()) {
       partition.unlink(entry);
       partition.link(entry, Entry.State.AVAILABLE);
       queue.markDeliverable();

@@ -51,6 +51,7 @@ public final class QueueState {
   private boolean held;
   private long heapBytes;
   private int dying;
+  private int returned;
   private long newLosses;
   private boolean deliverable;
 
@@ -117,11 +118,15 @@ public final class QueueState {
           .filter(partition -> Lease.generationOf(next, partition.number()) != partition.generation()).toList();
       memory.add(definition.owner(), -heapBytes);
       Webhook previous = definition.webhook();
+      boolean filterChanged = !Objects.equals(definition.settings().filter(), next.settings().filter());
       definition = next;
       memory.add(definition.owner(), heapBytes);
       sought.forEach(QueuePartition::reset);
       order.setEnabled(next.settings().ordered(), partitions.values());
       applyRestarts(previous);
+      if (filterChanged) {
+        List.copyOf(active.values()).forEach(partition -> partition.deliveries().endReturnDelays());
+      }
       markDeliverable();
     }
   }
@@ -464,6 +469,16 @@ public final class QueueState {
   void account(Entry entry, int sign) {
     charge(sign * entry.heapBytes());
     dying += entry.state == Entry.State.DYING ? sign : 0;
+    countReturned(entry, sign);
+  }
+
+  void countReturned(Entry entry, int sign) {
+    returned += entry.holder == Entry.RETURNED ? sign : 0;
+  }
+
+  /** Returns the number of delayed or available records whose last attempt did not count. */
+  int returned() {
+    return returned;
   }
 
   void charge(long bytes) {
