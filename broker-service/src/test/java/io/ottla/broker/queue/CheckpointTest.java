@@ -62,8 +62,12 @@ class CheckpointTest {
     return target.send(new QueueCall.Restore(target.queue(), target.newId(), page));
   }
 
-  /** Lowers each offset of the queue's topic by its partition's start offset. */
   private void backUpAndRestore() {
+    backUpAndRestore(target::failOver);
+  }
+
+  /** Lowers each offset of the queue's topic by its partition's start offset. */
+  private void backUpAndRestore(Runnable afterEachPage) {
     List<Checkpoint> pages = backUp();
     for (String topic : List.of(SimTopics.WORK, SimTopics.DEAD)) {
       IntStream.range(0, 2).forEach(partition -> source.topics.records(topic, partition)
@@ -77,7 +81,7 @@ class CheckpointTest {
           one.offset() - (Copies.areIn(one.partition()) ? 0 : shifts.get(one.partition())), one.dueAtMs(),
           one.letter())).toList(),
           null)).resultNow();
-      target.failOver();
+      afterEachPage.run();
     }
     assertThat(target.receive()).isEmpty();
     List<Long> next = Objects.requireNonNull(pages.getFirst().nextOffsets());
@@ -87,7 +91,7 @@ class CheckpointTest {
         Objects.requireNonNull(source.definition().deadLetterSecret()).publicKey(), ends, shifts);
     restore(new Checkpoint(IntStream.range(0, 2).mapToObj(p -> next.get(p) - shifts.get(p)).toList(), List.of(),
         new Checkpoint.Letters(letters.redriveOffsets(), letters.windows(), List.of(signer), ends))).resultNow();
-    target.failOver();
+    afterEachPage.run();
   }
 
   @Test
@@ -154,6 +158,45 @@ class CheckpointTest {
     restore(new Checkpoint(page.checkpoint().nextOffsets(), page.checkpoint().unsettled(), null)).resultNow();
     assertThat(target.receive()).extracting(message -> message.record().offset())
         .containsExactly(1L, Checkpoint.MAX_UNSETTLED + 1L);
+  }
+
+  private void orderByKey() {
+    for (RedriveFixture one : List.of(source, target)) {
+      one.broker.put(one.definition().with(one.definition().settings().withOrdering(true), null));
+      one.tick();
+    }
+  }
+
+  @Test
+  void theBackwardPagesOfAnOrderedQueueAreRestoredInTheOrderOfTheirReadingAndWithRetries() {
+    orderByKey();
+    List.of("a", "done", "a", "a").forEach(value -> target.produce(0, value));
+    for (long offset : List.of(3L, 3L, 2L, 0L, 2L)) {
+      assertThat(restore(new Checkpoint(null, List.of(new Checkpoint.Unsettled(0, offset, 0)), null)))
+          .isCompletedWithValue(1);
+    }
+    restore(new Checkpoint(List.of(4L), List.of(), null)).resultNow();
+    for (long offset : List.of(0L, 2L, 3L)) {
+      List<Message> received = target.receive();
+      assertThat(received).extracting(message -> message.record().offset()).containsExactly(offset);
+      target.settle(received, ACK, 0);
+      target.failOver();
+    }
+    assertThat(target.receive()).isEmpty();
+  }
+
+  @Test
+  void aRestoredCopyPrecedesTheLaterRecordsOfItsKey() {
+    orderByKey();
+    source.produce(0, "a");
+    source.drain(REJECT);
+    source.trim(SimTopics.WORK);
+    source.redrive();
+    source.produce(0, "a");
+    source.receive();
+
+    backUpAndRestore(() -> {}); // a failover would rebuild the order
+    assertThat(target.receive()).singleElement().matches(message -> Copies.areIn(message.lease().partition()));
   }
 
   @Test

@@ -116,13 +116,15 @@ public record Checkpoint(@Nullable List<Long> nextOffsets, List<Unsettled> unset
   }
 
   /**
-   * Adds the unsettled records to a queue that is being restored, and settles the offsets below them. Returns the
-   * number of leading records that the queue's memory has allowed. A retry has no further effect.
+   * Adds the unsettled records to a queue that is being restored. Returns the number of leading records that the
+   * queue's memory has allowed. The pages can arrive in any order, and a retry has no further effect, because no worker
+   * settles a record during a restore.
    */
   public int addUnsettledTo(QueueState state, Now now) {
     for (int i = 0; i < unsettled.size(); i++) {
       Unsettled record = unsettled.get(i);
-      if (record.offset() >= state.next(record.partition())) {
+      QueuePartition partition = state.existing(record.partition());
+      if (partition == null || partition.entry(record.offset()) == null) {
         if (!state.mayGrow()) {
           return i;
         }
@@ -130,7 +132,7 @@ public record Checkpoint(@Nullable List<Long> nextOffsets, List<Unsettled> unset
         long dueAtMs = record.dueAtMs() <= DeliverAt.latest(state.definition().settings(), now.epochMs())
             ? record.dueAtMs()
             : now.epochMs() + QueueSettings.MAX_DELAY_MS;
-        state.partition(record.partition()).admit(record.offset(), dueAtMs, record.letter(), KeyOrder.UNKNOWN, now);
+        state.partition(record.partition()).addUnsettled(record.offset(), dueAtMs, record.letter(), now);
       }
     }
     return unsettled.size();

@@ -170,15 +170,33 @@ public final class QueuePartition {
     }
     advanceTo(offset + 1);
     Entry entry = new Entry(offset);
-    entry.untilMs = deliverAtMs;
     entry.letter = letter;
     queue.order().placeLast(entry, number, key);
+    track(entry, deliverAtMs, now);
+    return entry;
+  }
+
+  /**
+   * Starts to track an unsettled record of a {@link Checkpoint}, at any offset that has no entry. As after a failover,
+   * the copies of a key precede its other records, which are in the order of partition and offset.
+   *
+   * @param letter a complete copy of the record, or null
+   */
+  void addUnsettled(long offset, long deliverAtMs, @Nullable LetterPosition letter, Now now) {
+    advanceTo(offset + 1);
+    Entry entry = new Entry(offset);
+    entry.letter = letter;
+    queue.order().placeAfter(null, entry, number, KeyOrder.UNKNOWN);
+    track(entry, deliverAtMs, now);
+  }
+
+  private void track(Entry entry, long deliverAtMs, Now now) {
+    entry.untilMs = deliverAtMs;
     if (deliverAtMs > DeliverAt.latest(queue.definition().settings(), now.epochMs())) {
       deliveries.dieUndelivered(entry, now);
     } else {
       link(entry, queue.rules().isDue(deliverAtMs, now) ? Entry.State.AVAILABLE : Entry.State.DELAYED);
     }
-    return entry;
   }
 
   /** Settles the offsets from {@link #next} up to this one, which have no records. */
