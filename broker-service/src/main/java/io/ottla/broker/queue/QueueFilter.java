@@ -1,7 +1,9 @@
 package io.ottla.broker.queue;
 
 import io.ottla.broker.coordinator.core.Now;
+import io.ottla.broker.queue.core.Copies;
 import io.ottla.broker.queue.core.FilterResults;
+import io.ottla.broker.queue.core.ReadAhead;
 import io.ottla.broker.records.decode.DecodeMode;
 import io.ottla.broker.records.decode.Decoding;
 import io.ottla.broker.records.decode.RecordMatcher;
@@ -21,6 +23,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -34,8 +37,11 @@ final class QueueFilter {
   private static final Logger LOG = LoggerFactory.getLogger(QueueFilter.class);
   private static final long SWEEP_INTERVAL_MS = 10_000;
   private static final long LOG_INTERVAL_MS = 600_000;
+  private static final long BACKOFF_MS = 1_000;
 
   private final QueueServices services;
+  /** By partition of the queue, the monotonic time until which reads omit it. */
+  private final Map<Integer, Long> backoffs = new ConcurrentHashMap<>();
   private volatile @Nullable Parsed parsed;
   private volatile long sweepAtMs = Long.MIN_VALUE;
   private volatile long logAtMs = Long.MIN_VALUE;
@@ -80,6 +86,19 @@ final class QueueFilter {
   }
 
   /**
+   * Removes the partitions whose next record could not be tested a moment ago. Such a partition would fill each read
+   * without progress, and so stop all others.
+   */
+  ReadAhead.Plan withoutBackoffs(ReadAhead.Plan plan) {
+    if (backoffs.isEmpty()) {
+      return plan;
+    }
+    long nowMs = services.time().get().monotonicMs();
+    backoffs.values().removeIf(untilMs -> untilMs <= nowMs);
+    return plan.only(number -> !backoffs.containsKey(number));
+  }
+
+  /**
    * Evaluates the queue's filter, with the owner's permissions for schemas.
    *
    * @param areCopies whether the records are verified dead letters, for which the filter tests their originals
@@ -97,7 +116,9 @@ final class QueueFilter {
       for (PartitionRecords part : read) {
         scan.test(part.partition(), areCopies ? originals(part.records()) : part.records());
       }
-      return new Evaluation(text, scan.results, scan.deferred);
+      long untilMs = services.time().get().monotonicMs() + BACKOFF_MS;
+      scan.stalled.forEach(partition -> backoffs.put(areCopies ? Copies.partitionOf(partition) : partition, untilMs));
+      return new Evaluation(text, scan.results, !scan.stalled.isEmpty());
     }
   }
 
@@ -120,7 +141,8 @@ final class QueueFilter {
     private final String topic;
     private final RecordMatcher matcher;
     private final Map<Integer, FilterResults> results = new HashMap<>();
-    private boolean deferred;
+    /** The partitions that a temporary cause has stopped. The end of the read's work budget is no such cause. */
+    private final Set<Integer> stalled = new HashSet<>();
 
     Scan(QueueDefinition queue, RecordMatcher matcher) {
       this.queue = queue;
@@ -135,7 +157,7 @@ final class QueueFilter {
       Map<Long, String> errors = earlier == null ? new HashMap<>() : earlier.errors();
       long untested = earlier == null ? Long.MAX_VALUE : earlier.untested();
       for (int i = 0; i < records.size() && untested == Long.MAX_VALUE; i++) {
-        switch (test(records, i)) {
+        switch (test(partition, records, i)) {
           case null -> untested = records.offset(i);
           case FALSE -> misses.add(records.offset(i));
           case UNKNOWN -> {
@@ -161,7 +183,7 @@ final class QueueFilter {
     }
 
     /** Returns null if a later read must test the record. */
-    private @Nullable Truth test(PackedRecords records, int index) {
+    private @Nullable Truth test(int partition, PackedRecords records, int index) {
       try {
         Truth truth = matcher.test(topic, records, index);
         // An owner that has lost its permissions can read no schema, which must not kill every record.
@@ -171,7 +193,7 @@ final class QueueFilter {
       } catch (OttlaException e) {
         // The broker lacks memory, or cannot look up the schema at present.
       }
-      deferred = true;
+      stalled.add(partition);
       return null;
     }
   }

@@ -365,7 +365,12 @@ final class Receivers {
   }
 
   /** @param verifier null unless the plan is for copies */
-  private void read(TopicImage topic, @Nullable LetterVerifier verifier, Round round, ReadAhead.Plan plan) {
+  private void read(TopicImage topic, @Nullable LetterVerifier verifier, Round round, ReadAhead.Plan wanted) {
+    ReadAhead.Plan plan = filter.withoutBackoffs(wanted);
+    if (plan.offsets().size() < wanted.offsets().size()) {
+      round.filterDeferred = true;
+      round.unavailable = true;
+    }
     if (plan.offsets().isEmpty()) {
       return;
     }
@@ -387,8 +392,15 @@ final class Receivers {
       QueueFilter.Evaluation tested = filter.evaluate(store.definition(), verifier == null ? result.records()
           : found.entrySet().stream().map(one -> new PartitionRecords(one.getKey(), one.getValue())).toList(),
           verifier != null, held);
-      round.filterDeferred |= tested.deferred();
-      round.unavailable |= tested.deferred();
+      if (tested.deferred()) {
+        round.filterDeferred = true;
+        round.unavailable = true;
+        // The next read omits the deferred partitions, and so reaches the others.
+        round.progress = true;
+        if (round.sweeps) {
+          filter.sweepSoon();
+        }
+      }
       // A leader of an earlier version returns transaction markers in the same form as compacted records.
       MetadataImage image = services.view().image();
       boolean countsGaps = image.level() >= MetadataLevel.RELEASE_0_3 || image.settings(topic).compacts();

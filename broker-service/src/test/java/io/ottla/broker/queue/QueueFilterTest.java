@@ -233,6 +233,7 @@ class QueueFilterTest {
       assertThat(response.resultNow().messages()).isEmpty();
     }
     broker.mayReadSchema = (_, _) -> true;
+    pass(1_000); // the partition's back-off
     assertThat(queue.receive()).extracting(Message::deliveryCount).containsExactly(1);
   }
 
@@ -259,6 +260,26 @@ class QueueFilterTest {
     broker.put(queue.definition().pausing(false));
     setFilter(null);
     assertThat(queue.receive()).hasSize(1_000);
+  }
+
+  @Test
+  void aDeferredRecordDelaysOnlyItsOwnPartition() {
+    adopt();
+    setFilter("header.trace = \"a\" or value.id > 5");
+    produceTyped(IntStream.range(0, 200).mapToObj(_ -> DecodeFixtures.order(7)).toArray(byte[][]::new));
+    queue.produce(1, "a");
+    broker.mayReadSchema = (_, _) -> {
+      throw ErrorCode.CONTROLLER_NOT_AVAILABLE.exception("The ACLs may be out of date.");
+    };
+    CompletableFuture<QueueCall.Received> other = request(0);
+    queue.runAll();
+    assertThat(other.resultNow().messages()).extracting(Message::partition).containsExactly(1);
+
+    broker.mayReadSchema = (_, _) -> true;
+    CompletableFuture<QueueCall.Received> deferred = request(5_000);
+    queue.runAll();
+    pass(1_000);
+    assertThat(deferred.resultNow().messages()).extracting(Message::partition).containsExactly(0);
   }
 
   @Test
