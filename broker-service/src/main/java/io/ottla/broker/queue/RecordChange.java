@@ -5,7 +5,10 @@ import io.ottla.broker.queue.core.QueuePartition;
 import io.ottla.broker.queue.core.RecordAction;
 import io.ottla.broker.records.fetch.PartitionOffsets;
 import io.ottla.common.error.ErrorCode;
+import io.ottla.common.metadata.QuorumRecovery;
 import io.ottla.common.metadata.TopicImage;
+import io.ottla.common.metadata.queue.QueueDefinition;
+import io.ottla.common.metadata.queue.Webhook;
 import java.util.concurrent.CompletableFuture;
 
 /**
@@ -46,6 +49,7 @@ final class RecordChange {
       }
       // A record that cannot be reached must not fill the queue's memory with its predecessors.
       if (offset < range.end() && offset - Math.max(next(), range.beginning()) < QueuePartition.MAX_WAITING) {
+        requireUsableFilter();
         admit(topic);
         result = apply();
       }
@@ -59,6 +63,20 @@ final class RecordChange {
 
   private long next() {
     return QueueStore.uncommitted(store.run((state, _) -> state.next(partition)));
+  }
+
+  /** Admission permanently settles the non-matching records, so it must not apply a filter that may be wrong. */
+  private void requireUsableFilter() {
+    QueueDefinition queue = store.definition();
+    boolean recovers = QuorumRecovery.inProgress(services.view().image());
+    Webhook webhook = queue.webhook();
+    boolean paused = queue.pausedNow() || (webhook != null && webhook.state() != Webhook.State.ACTIVE);
+    if (queue.settings().filter() != null && (recovers || paused)) {
+      throw ErrorCode.RECORD_NOT_REACHED.exception("The " + RecordErrors.describe(queue, call.position())
+          + " has not been read yet. Reading it would apply the filter to the earlier records, but "
+          + (recovers ? "a quorum recovery is in progress and may have lost a change of the filter. Retry after the "
+              + "recovery has finished." : "the " + queue.kind().label() + " is not active. Resume it, and retry."));
+    }
   }
 
   private void admit(TopicImage topic) {

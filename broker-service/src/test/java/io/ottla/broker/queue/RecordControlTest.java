@@ -16,6 +16,7 @@ import io.ottla.broker.queue.core.RecordAction.Result;
 import io.ottla.broker.queue.core.Settlement;
 import io.ottla.common.error.ErrorCode;
 import io.ottla.common.error.OttlaException;
+import io.ottla.common.metadata.QuorumRecovery;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
@@ -89,6 +90,29 @@ class RecordControlTest {
     assertThat(queue.receive()).extracting(one -> one.record().offset()).containsExactly(delayed);
     assertThat(queue.counts().cancelled()).isEqualTo(1);
     assertThat(queue.topics.records(SimTopics.DEAD, 0)).isEmpty();
+  }
+
+  @Test
+  void aChangeOfAnUnreadRecordAppliesNoFilterDuringAPauseOrAQuorumRecovery() {
+    queue.broker.put(queue.definition().with(RedriveFixture.SETTINGS.withFilter("wrong"), null));
+    setPaused(true);
+    queue.produce(0, "before");
+    long offset = schedule(0);
+    assertNotReached(RecordAction.CANCEL, offset, "Resume it");
+    queue.broker.change(QuorumRecovery.recordsOfStart(1).getLast());
+    setPaused(false);
+    assertNotReached(RecordAction.DUE, offset, "quorum recovery");
+
+    queue.broker.put(queue.definition().with(RedriveFixture.SETTINGS, null));
+    assertThat(change(RecordAction.CANCEL, 0, offset)).isEqualTo(Result.DONE);
+    assertThat(queue.drain(Settlement.Action.ACK)).containsExactly("before");
+  }
+
+  private void assertNotReached(RecordAction action, long offset, String reason) {
+    assertThat(
+        queue.send(new QueueCall.ChangeRecord(queue.queue(), action, new RecordPosition(0, offset))).exceptionNow())
+        .hasMessageContaining(reason).isInstanceOfSatisfying(OttlaException.class,
+            e -> assertThat(e.code()).isEqualTo(ErrorCode.RECORD_NOT_REACHED));
   }
 
   @Test
