@@ -4,8 +4,8 @@ import io.ottla.broker.coordinator.core.RecordWriter;
 import java.util.UUID;
 
 /**
- * A ring buffer of the member ids that clients have received but not joined with yet. It stores hashes and has a fixed
- * size. A client whose id was overwritten gets UNKNOWN_MEMBER_ID and requests another id.
+ * A ring buffer of the member ids that clients are about to join with. It stores hashes and has a fixed size. A classic
+ * client whose id was overwritten gets UNKNOWN_MEMBER_ID and requests another id. A share consumer counts as new.
  */
 final class IssuedMemberIds {
   private final long[] hashes = new long[512];

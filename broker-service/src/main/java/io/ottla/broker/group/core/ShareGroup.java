@@ -35,7 +35,7 @@ final class ShareGroup {
     int confirmedEpoch;
     int epoch;
     long lastSeenMs;
-    /** The time of the first of the consecutive heartbeats that have found a topic without a queue. */
+    /** Since when the member has been waiting for a topic without a queue, which can precede its join. */
     OptionalLong waitingSinceMs = OptionalLong.empty();
 
     ShareMember(String id, MemberClient client, @Nullable String user, SortedSet<String> topics) {

@@ -47,6 +47,8 @@ public final class ShareGroups {
   private final CoordinatorContext context;
   private final Map<String, ShareGroup> groups;
   private final GroupMemory.Account memory;
+  /** The members that were rejected as unknown and have not joined again yet. */
+  private final IssuedMemberIds rejoining = new IssuedMemberIds();
 
   ShareGroups(CoordinatorContext context) {
     this.context = context;
@@ -59,8 +61,8 @@ public final class ShareGroups {
   /**
    * Adds, renews or removes a member, and returns its subscribed topics that exist but have no queue.
    *
-   * <p>An unknown member that lists its topics is rejected only by {@link #reply}, after their queues are created. When
-   * it joins again, it looks like a new member, and would skip the records of a topic created during the failover.
+   * <p>When an unknown member joins again, its queues include the last {@link #FAILOVER_MS}. As a new member, it would
+   * skip the records of a topic that was created during the failover.
    *
    * @param user the authenticated user that is charged for the member
    */
@@ -75,20 +77,21 @@ public final class ShareGroups {
         return List.of();
       }
       requireOwnName(beat.group());
-      SortedSet<String> topics = beat.topics();
-      if (beat.epoch() != JOIN && topics != null
-          && (group == null || (group.locks == 0 && !group.members.containsKey(beat.member())))) {
-        return withoutQueue(beat.group(), topics).stream()
-            .map(topic -> new MissingQueue(topic.name(), topic.id(), waitedMs(group, topic, FAILOVER_MS, now)))
-            .toList();
+      if (beat.epoch() != JOIN && (group == null || !group.members.containsKey(beat.member()))) {
+        rejoining.take(beat.group(), beat.member()); // a retry must not use a second slot
+        rejoining.add(beat.group(), beat.member());
+        throw unknownMember();
       }
       ShareMember member = beat.epoch() == JOIN ? join(beat, user, now) : renew(beat, user);
+      if (beat.epoch() == JOIN && rejoining.take(beat.group(), beat.member())) {
+        member.waitingSinceMs = OptionalLong.of(now.monotonicMs() - FAILOVER_MS);
+      }
       member.lastSeenMs = now.monotonicMs();
       List<Topic> missing = withoutQueue(beat.group(), member.topics);
       member.waitingSinceMs = missing.isEmpty() ? OptionalLong.empty()
           : OptionalLong.of(member.waitingSinceMs.orElse(now.monotonicMs()));
       return missing.stream()
-          .map(topic -> new MissingQueue(topic.name(), topic.id(), waitedMs(groupOf(beat), topic, 0, now))).toList();
+          .map(topic -> new MissingQueue(topic.name(), topic.id(), waitedMs(groupOf(beat), topic, now))).toList();
     });
   }
 
@@ -98,12 +101,11 @@ public final class ShareGroups {
   }
 
   /** See {@link MissingQueue#waitedMs}. */
-  private static long waitedMs(@Nullable ShareGroup group, Topic topic, long atLeastMs, Now now) {
-    return group == null ? atLeastMs
-        : group.members.values().stream().filter(one -> one.topics.contains(topic.name()))
-            .mapToLong(one -> one.subscribedBefore(topic) ? Long.MAX_VALUE
-                : now.monotonicMs() - one.waitingSinceMs.orElse(now.monotonicMs()))
-            .reduce(atLeastMs, Math::max);
+  private static long waitedMs(ShareGroup group, Topic topic, Now now) {
+    return group.members.values().stream().filter(one -> one.topics.contains(topic.name()))
+        .mapToLong(one -> one.subscribedBefore(topic) ? Long.MAX_VALUE
+            : now.monotonicMs() - one.waitingSinceMs.orElse(now.monotonicMs()))
+        .reduce(0, Math::max);
   }
 
   private static void validate(Heartbeat beat) {

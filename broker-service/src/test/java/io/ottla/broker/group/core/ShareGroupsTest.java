@@ -148,16 +148,20 @@ class ShareGroupsTest extends GroupFixture {
   }
 
   @Test
-  void aTopicThatIsCreatedDuringAFailoverGetsItsQueueBeforeTheMemberJoinsAgain() {
-    Heartbeat resent = beat("a", complete(beat("a", 0, "orders", "later")).epoch(), "orders", "later");
+  void aMemberThatJoinsAgainAfterAFailoverLooksBackUntilItsQueuesExist() {
+    int epoch = complete(beat("a", 0, "orders", "later")).epoch();
     failOver();
     topics = topics.with("later", 2, 1);
+    assertThat(refused(send(beat("a", epoch)))).isEqualTo(ErrorCode.UNKNOWN_MEMBER_ID);
+    assertThat(accepted(send(beat("new", 0, "later")))).extracting(MissingQueue::waitedMs).containsExactly(0L);
 
-    assertThat(accepted(send(resent)))
+    Heartbeat join = beat("a", 0, "orders", "later");
+    assertThat(accepted(send(join)))
         .containsExactly(new MissingQueue("later", new UUID(0, 2), ShareGroups.FAILOVER_MS));
-    assertThat(refused(share().reply(resent))).isEqualTo(ErrorCode.UNKNOWN_MEMBER_ID);
-    accepted(share().lock(GROUP, false, user, now()));
-    assertThat(refused(send(resent))).as("during a deletion").isEqualTo(ErrorCode.UNKNOWN_MEMBER_ID);
+    epoch = accepted(share().reply(join)).epoch(); // the creation was deferred
+    nowMs += 1_000;
+    assertThat(accepted(send(beat("a", epoch)))).extracting(MissingQueue::waitedMs)
+        .containsExactly(ShareGroups.FAILOVER_MS + 1_000);
   }
 
   @Test
