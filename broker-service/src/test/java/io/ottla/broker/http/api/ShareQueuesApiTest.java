@@ -68,6 +68,8 @@ class ShareQueuesApiTest {
     long ageMs = join("g", "work").createdMs() - FakeCluster.ARRIVAL;
 
     assertThat(shares.ensure("waited", id("work"), Math.max(0, ageMs) + 3_600_000).startOffset(0)).isZero();
+    assertThat(shares.ensure("slow", id("work"), 0, () -> Math.max(0, ageMs) + 3_600_000).startOffset(0)).isZero();
+    assertThat(shares.ensure("prompt", id("work"), 0, () -> 50).start()).isEqualTo("latest");
   }
 
   @Test
