@@ -15,6 +15,7 @@ import io.ottla.common.memory.HeldMemory;
 import io.ottla.common.metadata.MetadataImage;
 import io.ottla.common.metadata.MetadataLevel;
 import io.ottla.common.metadata.PartitionState;
+import io.ottla.common.metadata.queue.QueueDefinition;
 import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
@@ -66,8 +67,8 @@ public final class GroupAdmin {
   }
 
   /**
-   * Returns the share consumers of a queue, or empty if the group's coordinator has not responded. The request is not
-   * retried, because a queue's HTTP workers do not depend on that coordinator.
+   * Returns the share consumers of a queue, or empty if the group's coordinator has not responded or does not know them
+   * yet. The request is not retried, because a queue's HTTP workers do not depend on that coordinator.
    */
   public Optional<List<ShareMessages.Subscriber>> shareConsumers(String group, String topic) {
     MetadataImage image = cluster.image();
@@ -84,9 +85,18 @@ public final class GroupAdmin {
     return Optional.of(response.join());
   }
 
-  /** Throws NON_EMPTY_GROUP if a queue is known to have share consumers, whose heartbeats would create it again. */
-  public void requireNoShareConsumers(String group, String topic) {
-    if (!shareConsumers(group, topic).orElse(List.of()).isEmpty()) {
+  /**
+   * Throws NON_EMPTY_GROUP if a queue is known to have share consumers, whose heartbeats would create it again. If the
+   * consumers are unknown, only the queue of a share group is rejected, with a retriable error.
+   */
+  public void requireNoShareConsumers(QueueDefinition queue, String topic) {
+    String group = queue.name();
+    Optional<List<ShareMessages.Subscriber>> consumers = shareConsumers(group, topic);
+    if (consumers.isEmpty() && queue.ofShareGroup()) {
+      throw ErrorCode.COORDINATOR_LOAD_IN_PROGRESS.exception("Cannot check whether the queue " + group
+          + " has share consumers, because the group's coordinator is unavailable or loading. Retry the request.");
+    }
+    if (!consumers.orElse(List.of()).isEmpty()) {
       throw ErrorCode.NON_EMPTY_GROUP
           .exception("The queue " + group + " has share consumers, which would create it again. Stop them first.");
     }

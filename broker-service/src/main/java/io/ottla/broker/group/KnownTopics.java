@@ -105,6 +105,11 @@ record KnownTopics(MetadataImage image, Topics topics, ReadAuthorizer authorizer
     }
 
     @Override
+    public boolean hasShareQueue(String name) {
+      return image.queues().named(name).stream().anyMatch(QueueDefinition::ofShareGroup);
+    }
+
+    @Override
     public Map<String, String> groupConfigs(String group) {
       return image.configs(ConfigResource.group(group));
     }

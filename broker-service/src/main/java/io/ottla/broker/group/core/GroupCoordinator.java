@@ -160,6 +160,7 @@ public final class GroupCoordinator implements StateMachine {
   public void updateTopics(Topics topics, long metadataIndex) {
     context.updateTopics(topics, metadataIndex);
     if (isServing()) {
+      shareGroups.markLoaded();
       newPartitions.noticeChanges();
     }
   }

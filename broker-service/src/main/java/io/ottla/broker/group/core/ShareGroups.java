@@ -43,17 +43,56 @@ public final class ShareGroups {
   static final int PENDING_INTERVAL_MS = 1_000;
   /** How long a member that this coordinator does not know is assumed to have been without a coordinator. */
   static final long FAILOVER_MS = 300_000;
+  /** The time that a member gets, in addition to its heartbeat interval, to find a new coordinator and join again. */
+  static final long REJOIN_MARGIN_MS = 5_000;
+  /** Exceeds the longest heartbeat interval plus {@link #REJOIN_MARGIN_MS}. */
+  private static final long MAX_REJOIN_MS = 60_000;
 
   private final CoordinatorContext context;
   private final Map<String, ShareGroup> groups;
   private final GroupMemory.Account memory;
   /** The members that were rejected as unknown and have not joined again yet. */
   private final IssuedMemberIds rejoining = new IssuedMemberIds();
+  private boolean loaded;
+  /** The metadata at the end of the load. Null before that, and again after {@link #MAX_REJOIN_MS}. */
+  private @Nullable Topics topicsAtLoad;
+  /** The first clock reading after the load. */
+  private OptionalLong loadedMs = OptionalLong.empty();
 
   ShareGroups(CoordinatorContext context) {
     this.context = context;
     this.groups = context.shareGroups();
     this.memory = context.memory();
+  }
+
+  // ---- failover
+
+  /** Records which queues existed at the load. Must be called for each metadata update of a serving coordinator. */
+  void markLoaded() {
+    if (!loaded) {
+      loaded = true;
+      topicsAtLoad = context.topics();
+    }
+  }
+
+  /** Returns the time since the load, and releases the old metadata once it is no longer needed. */
+  private long sinceLoadMs(Now now) {
+    markLoaded();
+    loadedMs = OptionalLong.of(loadedMs.orElse(now.monotonicMs()));
+    long sinceMs = now.monotonicMs() - loadedMs.getAsLong();
+    if (sinceMs >= MAX_REJOIN_MS) {
+      topicsAtLoad = null;
+    }
+    return sinceMs;
+  }
+
+  /** Throws while members of the previous coordinator may still be running without having joined again. */
+  private void requireKnownMembers(String id, Now now) {
+    if (sinceLoadMs(now) < configs(id).heartbeatIntervalMs() + REJOIN_MARGIN_MS && topicsAtLoad != null
+        && topicsAtLoad.isQueue(id)) {
+      throw ErrorCode.COORDINATOR_LOAD_IN_PROGRESS.exception("The coordinator of share group " + id
+          + " has just loaded, and running consumers may not have joined again yet. Retry the request.");
+    }
   }
 
   // ---- members
@@ -68,6 +107,7 @@ public final class ShareGroups {
    */
   public CoordinatorResult<List<MissingQueue>> heartbeat(Heartbeat beat, @Nullable String user, Now now) {
     return context.execute(() -> {
+      markLoaded(); // before the heartbeat creates a queue
       validate(beat);
       ShareGroup group = current(beat.group(), now);
       if (beat.epoch() == LEAVE) {
@@ -270,6 +310,7 @@ public final class ShareGroups {
 
   /** Removes the members, locks and groups that have timed out. */
   void expire(Now now) {
+    sinceLoadMs(now);
     List.copyOf(groups.keySet()).forEach(id -> current(id, now));
   }
 
@@ -334,14 +375,21 @@ public final class ShareGroups {
     });
   }
 
-  /** Returns the members of a group that subscribe to a topic. */
+  /**
+   * Returns the members of a group that subscribe to a topic. Just after a failover, the request is rejected if it
+   * finds none, unless all queues of the group were created for HTTP workers.
+   */
   public CoordinatorResult<List<Subscriber>> subscribers(String id, String topic, Now now) {
     return context.execute(() -> {
       ShareGroup group = current(id, now);
-      return group == null ? List.of()
+      List<Subscriber> found = group == null ? List.of()
           : group.members.entrySet().stream().filter(one -> one.getValue().topics.contains(topic))
               .map(one -> new Subscriber(one.getKey(), one.getValue().client.clientId(), one.getValue().client.host()))
               .toList();
+      if (found.isEmpty() && context.topics().hasShareQueue(id)) {
+        requireKnownMembers(id, now);
+      }
+      return found;
     });
   }
 
@@ -362,6 +410,7 @@ public final class ShareGroups {
       if (known != null && !known.members.isEmpty()) {
         throw ErrorCode.NON_EMPTY_GROUP.exception("Share group " + id + " has members. Stop its consumers first.");
       }
+      requireKnownMembers(id, now);
       ShareGroup group = known != null ? known : create(id, user, now);
       if (context.topics().isQueue(id)) {
         group.expiresMs = now.monotonicMs() + EMPTY_RETENTION_MS; // the change may delete the last queue

@@ -34,6 +34,11 @@ public interface Topics {
     return false;
   }
 
+  /** Returns whether a queue with this name was created for a share group. */
+  default boolean hasShareQueue(String name) {
+    return false;
+  }
+
   /** Returns the settings that the metadata has for a group, by name. */
   default Map<String, String> groupConfigs(String group) {
     return Map.of();

@@ -59,11 +59,15 @@ class GroupFixture {
 
   /** Moves the coordinator to another broker. */
   void failOver() {
+    failOver(topics);
+  }
+
+  void failOver(Topics atLoad) {
     coordinator.close();
     coordinator = start();
     log.records.forEach(coordinator::replay);
     coordinator.open();
-    coordinator.updateTopics(topics, metadataIndex);
+    coordinator.updateTopics(atLoad, metadataIndex);
   }
 
   void topicsAre(FakeTopics next) {

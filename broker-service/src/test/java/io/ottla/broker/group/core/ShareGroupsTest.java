@@ -21,6 +21,7 @@ import java.util.TreeSet;
 import java.util.UUID;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
 class ShareGroupsTest extends GroupFixture {
@@ -29,6 +30,7 @@ class ShareGroupsTest extends GroupFixture {
   private final Set<UUID> queues = new HashSet<>();
   private Map<String, String> configs = Map.of();
   private @Nullable String user;
+  private boolean createdOverHttp;
 
   private final class WithQueues implements Topics {
     @Override
@@ -62,9 +64,19 @@ class ShareGroupsTest extends GroupFixture {
     }
 
     @Override
+    public boolean hasShareQueue(String name) {
+      return isQueue(name) && !createdOverHttp;
+    }
+
+    @Override
     public Map<String, String> groupConfigs(String group) {
       return configs;
     }
+  }
+
+  @BeforeEach
+  void loadWithoutQueues() {
+    failOver();
   }
 
   private ShareGroups share() {
@@ -208,6 +220,24 @@ class ShareGroupsTest extends GroupFixture {
     nowMs++;
     complete(beat("a", 0, "orders"));
     assertThat(refused(share().extendLock(GROUP, now()))).isEqualTo(ErrorCode.REQUEST_TIMED_OUT);
+  }
+
+  @Test
+  void aGroupCountsAsEmptyOnlyAfterItsMembersHadTimeToJoinAgain() {
+    configs = Map.of("share.heartbeat.interval.ms", "15000");
+    complete(beat("a", 0, "orders"));
+    failOver(new WithQueues());
+    coordinator.tick(now());
+    nowMs += 15_000 + ShareGroups.REJOIN_MARGIN_MS - 1;
+    assertThat(List.of(refused(share().lock(GROUP, false, null, now())),
+        refused(share().lock(GROUP, true, null, now())), refused(share().subscribers(GROUP, "orders", now()))))
+        .containsOnly(ErrorCode.COORDINATOR_LOAD_IN_PROGRESS);
+    accepted(share().lock("new", true, null, now()));
+    createdOverHttp = true;
+    assertThat(accepted(share().subscribers(GROUP, "orders", now()))).isEmpty();
+
+    nowMs++;
+    accepted(share().lock(GROUP, false, null, now()));
   }
 
   @Test

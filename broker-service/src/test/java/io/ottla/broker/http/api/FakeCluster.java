@@ -217,6 +217,12 @@ final class FakeCluster
     groups.learn(delta);
   }
 
+  /** Replaces the groups' coordinator with an empty one that has just loaded. */
+  void reloadGroups() {
+    groups = new FakeGroups(image, rights);
+    groups.skip(0);
+  }
+
   /** Lets time pass at the groups' coordinator. */
   void skip(long ms) {
     groups.skip(ms);

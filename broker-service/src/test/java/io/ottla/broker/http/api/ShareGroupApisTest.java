@@ -293,6 +293,19 @@ class ShareGroupApisTest {
   }
 
   @Test
+  void theQueueOfAShareGroupIsNotDeletedWhileItsMembersAreUnknown() throws Exception {
+    heartbeat(0, "work");
+    json(http("PUT", "/queues/plain", "{'topic':'work'}"));
+    server.cluster.reloadGroups();
+
+    assertThat(delete()).containsExactly(Errors.COORDINATOR_LOAD_IN_PROGRESS);
+    assertThat(http("DELETE", QUEUE, "").statusCode()).isEqualTo(503);
+    assertThat(outcome(http("DELETE", "/queues/plain", ""))).isEqualTo("204");
+    server.cluster.skip(10_000);
+    assertThat(outcome(http("DELETE", QUEUE, ""))).isEqualTo("204");
+  }
+
+  @Test
   void aResetCreatesTheGroupWhichOutlivesItsOffsets() {
     assertThat(List.of(errors(describe()), deleteOffsets("work"), delete()))
         .containsOnly(List.of(Errors.GROUP_ID_NOT_FOUND));

@@ -187,7 +187,7 @@ public final class QueuesController {
     QueueAdmin.Described described = queues.describe(QueueKind.QUEUE, queue);
     Optional<List<Subscriber>> members = groups.shareConsumers(queue, described.found().topic());
     return ResponseEntity.ok().headers(Warnings.headers(members.isPresent() ? List.of()
-        : List.of("'members' is omitted, because the group's coordinator did not respond.")))
+        : List.of("'members' is omitted, because the group's coordinator is unavailable or loading.")))
         .body(QueueResource.withMembers(described, members.orElse(List.of())));
   }
 
@@ -197,7 +197,8 @@ public final class QueuesController {
   @DeleteMapping("/{queue}")
   ResponseEntity<Void> delete(QueueAdmin queues, AuthorizedQueues lookup, GroupAdmin groups,
       @PathVariable String queue) {
-    groups.requireNoShareConsumers(queue, lookup.find(QueueKind.QUEUE, queue, AclOperation.DELETE).topic());
+    AuthorizedQueues.Found found = lookup.find(QueueKind.QUEUE, queue, AclOperation.DELETE);
+    groups.requireNoShareConsumers(found.queue(), found.topic());
     queues.delete(QueueKind.QUEUE, queue);
     return ResponseEntity.noContent().build();
   }
