@@ -8,7 +8,6 @@ import io.ottla.common.error.ErrorCode;
 import io.ottla.common.metadata.QuorumRecovery;
 import io.ottla.common.metadata.TopicImage;
 import io.ottla.common.metadata.queue.QueueDefinition;
-import io.ottla.common.metadata.queue.Webhook;
 import java.util.concurrent.CompletableFuture;
 
 /**
@@ -69,9 +68,7 @@ final class RecordChange {
   private void requireUsableFilter() {
     QueueDefinition queue = store.definition();
     boolean recovers = QuorumRecovery.inProgress(services.view().image());
-    Webhook webhook = queue.webhook();
-    boolean paused = queue.pausedNow() || (webhook != null && webhook.state() != Webhook.State.ACTIVE);
-    if (queue.settings().filter() != null && (recovers || paused)) {
+    if (queue.settings().filter() != null && (recovers || !queue.leasesRecords())) {
       throw ErrorCode.RECORD_NOT_REACHED.exception("The " + RecordErrors.describe(queue, call.position())
           + " has not been read yet. Reading it would apply the filter to the earlier records, but "
           + (recovers ? "a quorum recovery is in progress and may have lost a change of the filter. Retry after the "

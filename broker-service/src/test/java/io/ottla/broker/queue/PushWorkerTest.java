@@ -9,6 +9,7 @@ import io.ottla.broker.queue.webhook.WebhookSender.Result;
 import io.ottla.common.metadata.queue.QueueDefinition;
 import io.ottla.common.metadata.queue.QueueSettings;
 import io.ottla.common.metadata.queue.Webhook;
+import io.ottla.common.record.Record;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
@@ -93,6 +94,24 @@ class PushWorkerTest {
   private void assertPostedInOrder(int keys) {
     IntStream.range(0, keys)
         .forEach(key -> assertThat(posted.stream().filter(offset -> offset % keys == key)).isSorted());
+  }
+
+  @Test
+  void aPauseAlsoStopsTheReceiveRequestThatIsAlreadyWaiting() {
+    subscribe(0, 100L);
+    broker.put(subscription().with(subscription().settings().withFilter("key != null"), OLD));
+    runSeconds(1);
+    change(webhook -> webhook.in(Webhook.State.PAUSED), true);
+    runSeconds(1);
+    broker.topics.append(SimTopics.WORK, 0, new Record(0, 0, null, new byte[1], List.of()));
+    broker.topics.appendKeyed(0, new byte[] {1});
+    runSeconds(15);
+    assertThat(status().counts().filtered()).as("the subscription has read nothing").isZero();
+
+    change(webhook -> webhook.in(Webhook.State.ACTIVE), true);
+    runSeconds(1);
+    assertThat(status().counts().filtered()).isOne();
+    assertThat(posted).containsExactly(1L);
   }
 
   @Test

@@ -72,7 +72,7 @@ public class QueueRules {
   }
 
   boolean isPaused(QueueDefinition queue) {
-    return queue.pausedNow();
+    return !queue.leasesRecords();
   }
 
   /** Returns whether a record is settled as a non-match. A record whose filter cannot be evaluated is not. */

@@ -194,6 +194,7 @@ class QueueDefinitionsApiTest {
       String path = operation.example();
       if (operation.path().contains("{offset}")) { // the record must not be leased or settled
         send("POST", path.replaceAll("/records/.*", "/pause"), "");
+        send("GET", path.replaceAll("/records/.*", ""), ""); // the coordinator responds once it has applied the pause
         append(cluster, 1);
         path = path.replace("/0/0/", "/0/" + (cluster.log.size() - 1) + "/");
       }

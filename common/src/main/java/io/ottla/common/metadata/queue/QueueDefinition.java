@@ -94,6 +94,11 @@ public record QueueDefinition(String name, UUID queueId, long revision, UUID top
     return paused != null;
   }
 
+  /** Returns false for a paused queue, and for a paused or disabled subscription. */
+  public boolean leasesRecords() {
+    return !pausedNow() && (webhook == null || webhook.state() == Webhook.State.ACTIVE);
+  }
+
   /** Returns the next revision, paused or resumed. Requires metadata level 4. */
   public QueueDefinition pausing(boolean pause) {
     return new QueueDefinition(name, queueId, revision + 1, topicId, createdMs, start, generation, startOffsets,
