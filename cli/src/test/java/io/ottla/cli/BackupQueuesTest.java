@@ -8,6 +8,7 @@ import static com.github.tomakehurst.wiremock.client.WireMock.equalTo;
 import static com.github.tomakehurst.wiremock.client.WireMock.equalToJson;
 import static com.github.tomakehurst.wiremock.client.WireMock.get;
 import static com.github.tomakehurst.wiremock.client.WireMock.jsonResponse;
+import static com.github.tomakehurst.wiremock.client.WireMock.matchingJsonPath;
 import static com.github.tomakehurst.wiremock.client.WireMock.noContent;
 import static com.github.tomakehurst.wiremock.client.WireMock.okJson;
 import static com.github.tomakehurst.wiremock.client.WireMock.post;
@@ -32,6 +33,9 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Base64;
 import java.util.List;
+import java.util.function.IntFunction;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import java.util.zip.GZIPOutputStream;
 import org.junit.jupiter.api.BeforeEach;
@@ -256,13 +260,26 @@ class BackupQueuesTest {
           .willReturn(okJson("{\"partitions\":[{\"partition\":0},{\"partition\":1}]}")));
       SERVER.stubFor(get(urlPathMatching("/topics/.*/offsets")).willReturn(okJson("{\"end_offset\":0}")));
       SERVER.answer("/topics/t/partitions/0/offsets", "{\"end_offset\":3}");
-      SERVER.stubFor(post(urlPathEqualTo("/topics/t")).willReturn(okJson("""
-          {"offsets":[{"partition":0,"offset":0},{"partition":0,"offset":1},{"partition":0,"offset":2}]}""")));
+      acceptRecords("t", 3);
       recordAt("t", 2, "1");
       SERVER.stubFor(any(urlPathMatching("/(queues|subscriptions)/.*")).willReturn(noContent()));
       SERVER.stubFor(get(urlPathMatching("/(queues|subscriptions)/.*")).willReturn(error(404, 40410)));
       SERVER.stubFor(put("/queues/q").willReturn(jsonResponse("{}", 201)));
       SERVER.stubFor(put("/subscriptions/s").willReturn(jsonResponse("{\"secret\":\"whsec_new\"}", 201)));
+    }
+
+    /** Gives consecutive offsets to a topic's records. Timing determines how the CLI divides them among requests. */
+    private void acceptRecords(String topic, int count) {
+      IntFunction<String> state = written -> written % count == 0 ? Scenario.STARTED : written + " written";
+      for (int from = 0; from < count; from++) {
+        for (int to = from + 1; to <= count; to++) {
+          SERVER.stubFor(post(urlPathEqualTo("/topics/" + topic)).inScenario("produce " + topic)
+              .whenScenarioStateIs(state.apply(from)).willSetStateTo(state.apply(to))
+              .withRequestBody(matchingJsonPath("$[?(@.records.size() == " + (to - from) + ")]"))
+              .willReturn(okJson(IntStream.range(from, to).mapToObj("{\"partition\":0,\"offset\":%d}"::formatted)
+                  .collect(Collectors.joining(",", "{\"offsets\":[", "]}")))));
+        }
+      }
     }
 
     private void recordAt(String topic, long offset, String value) {
