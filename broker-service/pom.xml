@@ -39,6 +39,10 @@
     <dependency><groupId>com.squareup.wire</groupId><artifactId>wire-schema-jvm</artifactId></dependency>
     <dependency><groupId>com.google.protobuf</groupId><artifactId>protobuf-java</artifactId></dependency>
     <dependency><groupId>com.google.protobuf</groupId><artifactId>protobuf-java-util</artifactId></dependency>
+    <!-- The client of the bucket, which is loaded only with remote.storage.url. Web identities need sts. -->
+    <dependency><groupId>software.amazon.awssdk</groupId><artifactId>s3</artifactId></dependency>
+    <dependency><groupId>software.amazon.awssdk</groupId><artifactId>url-connection-client</artifactId></dependency>
+    <dependency><groupId>software.amazon.awssdk</groupId><artifactId>sts</artifactId><scope>runtime</scope></dependency>
     <!-- The libraries of the web console. -->
     <dependency><groupId>org.mvnpm</groupId><artifactId>lit</artifactId></dependency>
     <dependency><groupId>org.mvnpm</groupId><artifactId>lit-html</artifactId></dependency>
