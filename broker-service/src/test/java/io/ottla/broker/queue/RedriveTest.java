@@ -387,14 +387,19 @@ class RedriveTest {
 
   @Test
   void aSubscriptionPostsACopyWithThePositionOfItsOriginal() {
-    Webhook hook = new Webhook("http://127.0.0.1/", 1_000, Webhook.State.PAUSED, "secret", null, 0);
+    Webhook hook = new Webhook("http://127.0.0.1/", 1_000, Webhook.State.ACTIVE, "secret", null, 0);
     queue = new RedriveFixture(new QueueRules(), one -> one.with(one.settings(), hook));
-    List<Record> jobs = reject("a");
+    queue.broker.webhooks = (_, _, _, _) -> new WebhookSender.Result(500, "", 0);
+    List<Record> jobs = List.of(queue.produce(1, "a"));
+    for (int second = 0; second < 30; second++) {
+      queue.broker.timeMs += 1_000;
+      queue.tick();
+    }
+    assertThat(queue.counts().dead()).isOne();
     queue.trim(SimTopics.WORK);
-    queue.redrive();
     List<Message> posted = new ArrayList<>();
     queue.broker.webhooks = (_, _, _, message) -> new WebhookSender.Result(posted.add(message) ? 204 : 500, "", 0);
-    queue.broker.put(queue.definition().with(RedriveFixture.SETTINGS, hook.in(Webhook.State.ACTIVE)));
+    queue.redrive();
     queue.tick();
     assertThat(posted).extracting(Message::record).isEqualTo(jobs);
     assertThat(queue.counts()).isEqualTo(new QueueCounts(0, 0, 0, 1, 0, 0));
