@@ -47,7 +47,7 @@ import org.springframework.core.env.Environment;
 @Configuration(proxyBeanMethods = false)
 @Import({ClientApiWiring.class, MonitorWiring.class, BrokerHealthWiring.class, ResilienceWiring.class,
     KafkaWiring.class, AdminWiring.class, RecordWiring.class, GroupWiring.class, QueueWiring.class,
-    TransactionWiring.class})
+    TransactionWiring.class, RemoteStorageWiring.class})
 public class BrokerWiring {
   @Bean
   MonotonicClock monotonicClock() {

@@ -21,6 +21,7 @@ import io.ottla.common.metadata.MetadataLevel;
 import io.ottla.common.random.RandomSource;
 import io.ottla.common.random.SecureRandomSource;
 import io.ottla.common.record.RecordMemory;
+import io.ottla.common.time.LeakyBucket;
 import io.ottla.common.time.TimeInterval;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -76,7 +77,7 @@ public final class LogCleaner implements AutoCloseable {
     private final HeapAccount memory;
     private final RecordMemory records;
     private final long maxBytes;
-    private final CleanerThrottle throttle;
+    private final LeakyBucket throttle;
     private final IntSupplier metadataLevel;
     private final RetentionHolds holds;
 
@@ -86,7 +87,7 @@ public final class LogCleaner implements AutoCloseable {
       this.memory = memory;
       this.records = LargeBatchMemory.of(requests, MemoryUse.REPLICATION);
       this.maxBytes = Objects.requireNonNullElse(settings.dedupeBufferBytes(), memory.maximum());
-      this.throttle = new CleanerThrottle(Objects.requireNonNullElse(settings.maxBytesPerSecond(), Double.MAX_VALUE));
+      this.throttle = new LeakyBucket(Objects.requireNonNullElse(settings.maxBytesPerSecond(), Double.MAX_VALUE));
       this.metadataLevel = metadataLevel;
       this.holds = holds;
       if (maxBytes > memory.maximum()) {

@@ -94,6 +94,7 @@ public record NodeConfig(
     int transactionMaxTimeoutMs,
     @Valid @Name("") @DefaultValue WebhookSettings webhooks,
     @Valid @Name("") @DefaultValue IdempotencySettings idempotency,
+    @Valid @Name("") @DefaultValue RemoteStorageSettings remoteStorage,
     @Name("console.enabled") @DefaultValue("true")
     @Doc("Whether a broker serves the web console at `/console` and accepts its session cookies.") boolean console,
     @Name("http.api.dialect")
@@ -412,6 +413,12 @@ public record NodeConfig(
     return Objects.requireNonNull(metadataDir);
   }
 
+  /** Returns the directory of the chunks that were downloaded from the bucket. */
+  public Path remoteCacheDir() {
+    return Objects.requireNonNullElse(remoteStorage.cacheDir(),
+        logDirs.getFirst().resolve(RemoteStorageSettings.CACHE_DIRECTORY));
+  }
+
   public boolean has(Role role) {
     return roles.contains(role);
   }
@@ -491,6 +498,7 @@ public record NodeConfig(
     security.check(clientListeners().keySet());
     checkKafkaListeners();
     proxies.check();
+    remoteStorage.check(has(Role.BROKER));
     checkDirectories();
     require(!bootstrapServers().isEmpty(), "no controllers known; set controller.quorum.initial.voters=id@host:port,..."
         + " or controller.quorum.bootstrap.servers=host:port,...");

@@ -40,14 +40,15 @@ final class SettingsBinder implements BindHandler {
       text -> Role.valueOf(text.toUpperCase(Locale.ROOT)), Mechanism.class,
       text -> Mechanism.valueOf(text.toUpperCase(Locale.ROOT)), Listener.class, Listener::valueOf, QuorumMember.class,
       QuorumMember::valueOf, HostAndPort.class, HostAndPort::valueOf, AddressRange.class, AddressRange::valueOf,
-      AllowedDestination.class, AllowedDestination::valueOf);
+      AllowedDestination.class, AllowedDestination::valueOf, BucketUrl.class, BucketUrl::valueOf);
   private static final String WHOLE = "must be a whole number, at most " + Integer.MAX_VALUE;
   private static final Map<Class<?>, String> EXPECTED = Map.of(int.class, WHOLE, Integer.class, WHOLE, boolean.class,
       "must be true or false", Durability.class,
       "must be sync, interval or os", Dialect.class, "must be confluent, strimzi or redpanda", Role.class,
       "is not a role; use controller, broker, or both", Mechanism.class,
       "is not an authentication mechanism; use basic, bearer or mtls, or several",
-      ClientSecurity.Authorizer.class, "must be acl or none", URL.class, "is not a URL");
+      ClientSecurity.Authorizer.class, "must be acl or none", URL.class, "is not a URL",
+      RemoteStorageSettings.CredentialsProvider.class, "must be file or sdk");
   /**
    * The values of unset timings if the timings that are set contradict the defaults. These values were the defaults of
    * earlier versions, whose configurations must remain valid.

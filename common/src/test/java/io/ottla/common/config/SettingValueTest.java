@@ -47,6 +47,7 @@ class SettingValueTest {
     assertThat(values).extracting(SettingValue::value).noneMatch(value -> value != null && value.contains("hidden"));
     assertThat(values).filteredOn(SettingValue::isSecret).extracting(SettingValue::name).containsExactlyInAnyOrder(
         "broker.secret.file", "controller.secret.file", "bootstrap.admin.password.file",
-        "sasl.oauthbearer.jwks.endpoint.url", "sasl.oauthbearer.jwks.endpoint.token.file");
+        "sasl.oauthbearer.jwks.endpoint.url", "sasl.oauthbearer.jwks.endpoint.token.file",
+        "remote.storage.s3.credentials.file", "remote.storage.s3.credentials.provider", "remote.storage.secret.file");
   }
 }

@@ -1,13 +1,13 @@
-package io.ottla.broker.maintenance;
+package io.ottla.common.time;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
 import org.junit.jupiter.api.Test;
 
-class CleanerThrottleTest {
+class LeakyBucketTest {
   @Test
   void pausesHoldTheRateAndIdleTimeGivesLittleCredit() {
-    CleanerThrottle throttle = new CleanerThrottle(1_000_000);
+    LeakyBucket throttle = new LeakyBucket(1_000_000);
     for (long startMs : new long[] {-5_000, 1_000_000}) {
       long nowMs = startMs;
       for (int batch = 0; batch < 10_000; batch++) {
@@ -19,6 +19,6 @@ class CleanerThrottleTest {
 
   @Test
   void anUnlimitedRateNeverPauses() {
-    assertThat(new CleanerThrottle(Double.MAX_VALUE).pauseMs(Long.MAX_VALUE, 0)).isZero();
+    assertThat(new LeakyBucket(Double.MAX_VALUE).pauseMs(Long.MAX_VALUE, 0)).isZero();
   }
 }

@@ -1,10 +1,10 @@
-package io.ottla.broker.maintenance;
+package io.ottla.common.time;
 
 /**
- * A leaky bucket that limits the I/O rate of all log cleaners of a broker. The time that a cleaner spends working
- * counts towards its pauses. Thread-safe.
+ * A leaky bucket that limits the I/O rate of several threads together. The time that a thread spends working counts
+ * towards its pauses. Thread-safe.
  */
-final class CleanerThrottle {
+public final class LeakyBucket {
   /** Shorter pauses are deferred until they add up to this time, which is also the most credit that idle time gives. */
   private static final long MIN_PAUSE_MS = 20;
 
@@ -12,12 +12,12 @@ final class CleanerThrottle {
   /** When the I/O that has been reported so far is within the limit. */
   private double dueMs = Double.NEGATIVE_INFINITY;
 
-  CleanerThrottle(double bytesPerSecond) {
+  public LeakyBucket(double bytesPerSecond) {
     this.bytesPerMs = bytesPerSecond / 1_000;
   }
 
   /** Records I/O, and returns for how long the caller must pause. */
-  synchronized long pauseMs(long bytes, long nowMs) {
+  public synchronized long pauseMs(long bytes, long nowMs) {
     dueMs = Math.max(dueMs, (double) (nowMs - MIN_PAUSE_MS)) + bytes / bytesPerMs;
     return dueMs - nowMs < MIN_PAUSE_MS ? 0 : (long) (dueMs - nowMs);
   }

@@ -1,0 +1,34 @@
+package io.ottla.broker.boot;
+
+import io.ottla.broker.remote.bucket.RateLimit;
+import io.ottla.common.config.NodeConfig;
+import io.ottla.common.time.MonotonicClock;
+import java.util.Objects;
+import org.springframework.context.annotation.Bean;
+import org.springframework.context.annotation.Condition;
+import org.springframework.context.annotation.ConditionContext;
+import org.springframework.context.annotation.Conditional;
+import org.springframework.context.annotation.Configuration;
+import org.springframework.core.type.AnnotatedTypeMetadata;
+
+/** Spring configuration of the bucket. A broker without {@code remote.storage.url} loads no class of the AWS SDK. */
+@Configuration(proxyBeanMethods = false)
+@Conditional(RemoteStorageWiring.HasBucket.class)
+class RemoteStorageWiring {
+  /** The rate limits that all transfers of this broker share. */
+  record Limits(RateLimit uploads, RateLimit downloads) {}
+
+  static final class HasBucket implements Condition {
+    @Override
+    public boolean matches(ConditionContext context, AnnotatedTypeMetadata metadata) {
+      return Objects.requireNonNull(context.getBeanFactory()).getSingleton("nodeConfig") instanceof NodeConfig config
+          && config.remoteStorage().isEnabled();
+    }
+  }
+
+  @Bean
+  Limits remoteRateLimits(NodeConfig config, MonotonicClock clock) {
+    return new Limits(RateLimit.of(config.remoteStorage().copyBytesPerSecond(), clock),
+        RateLimit.of(config.remoteStorage().fetchBytesPerSecond(), clock));
+  }
+}
