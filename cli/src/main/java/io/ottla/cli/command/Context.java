@@ -10,7 +10,9 @@ import io.ottla.cli.security.NodeCertificate;
 import io.ottla.cli.security.SecretFile;
 import io.ottla.cli.terminal.CommandFailure;
 import io.ottla.cli.terminal.Console;
+import io.ottla.formats.security.NodeSecret;
 import io.ottla.formats.security.NodeSecrets;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Locale;
@@ -38,14 +40,25 @@ public record Context(Console console, Path home, String java, Map<String, Strin
    */
   public HttpTransport internalTransport(@Nullable Path dataDirectory) {
     List<DataDirectory> dataDirectories = directories(dataDirectory).toList();
-    return new HttpTransport(() -> {
-      NodeSecrets named = SecretFile.nodeSecrets(Stream.of("OTTLA_CONTROLLER_SECRET_FILE", "OTTLA_BROKER_SECRET_FILE")
-          .map(name -> environment.getOrDefault(name, "")).filter(file -> !file.isBlank()).map(Path::of).toList());
-      return named.all().isEmpty()
-          ? new NodeSecrets(dataDirectories.stream().flatMap(directory -> directory.secrets().all().stream()).toList(),
-              List.of())
-          : named;
-    }, certificate(dataDirectories));
+    return new HttpTransport(() -> nodeSecrets(dataDirectories), certificate(dataDirectories));
+  }
+
+  /** Returns the secrets that can decrypt a checkpoint's credentials: the storage secret and the node secrets. */
+  List<NodeSecret> checkpointSecrets(@Nullable Path dataDirectory) {
+    String file = nodeSetting("remote.storage.secret.file");
+    // A controller's container can have the setting without the file, which only brokers need.
+    List<Path> readable = file.isBlank() || !Files.isReadable(Path.of(file)) ? List.of() : List.of(Path.of(file));
+    return Stream.of(SecretFile.nodeSecrets(readable), nodeSecrets(directories(dataDirectory).toList()))
+        .flatMap(secrets -> secrets.all().stream()).toList();
+  }
+
+  private NodeSecrets nodeSecrets(List<DataDirectory> dataDirectories) {
+    NodeSecrets named = SecretFile.nodeSecrets(Stream.of("OTTLA_CONTROLLER_SECRET_FILE", "OTTLA_BROKER_SECRET_FILE")
+        .map(name -> environment.getOrDefault(name, "")).filter(file -> !file.isBlank()).map(Path::of).toList());
+    return named.all().isEmpty()
+        ? new NodeSecrets(dataDirectories.stream().flatMap(directory -> directory.secrets().all().stream()).toList(),
+            List.of())
+        : named;
   }
 
   /**

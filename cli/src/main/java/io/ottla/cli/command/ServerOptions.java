@@ -7,6 +7,7 @@ import io.ottla.cli.client.HttpTransport;
 import io.ottla.cli.local.LocalCluster;
 import io.ottla.cli.local.NodeSpec;
 import io.ottla.cli.local.RunningSettings;
+import io.ottla.formats.security.NodeSecret;
 import java.net.URI;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -73,6 +74,11 @@ public final class ServerOptions {
     return new Credentials(
         () -> new ActiveController(context.internalTransport(dataDirectory), controllers(context), timeout()),
         context.console()::warnOnce);
+  }
+
+  /** Returns the secrets that can decrypt the credentials in a checkpoint of the bucket. */
+  public List<NodeSecret> checkpointSecrets(Context context) {
+    return context.checkpointSecrets(dataDirectory);
   }
 
   /** Returns the internal URLs of the local cluster's controllers, or else those in OTTLA_CONTROLLERS, if any. */
