@@ -5,13 +5,13 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import com.sun.net.httpserver.HttpServer;
-import io.ottla.cluster.kit.BrokerApi;
 import io.ottla.cluster.kit.BrokerApi.KeyedValue;
+import io.ottla.cluster.kit.BrokerApi;
 import io.ottla.cluster.kit.ClusterHarness;
 import io.ottla.cluster.kit.Node;
+import io.ottla.cluster.kit.Programs;
 import io.ottla.cluster.kit.Waiting;
 import io.ottla.cluster.kit.WriteOutcome;
-import java.io.File;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.net.InetAddress;
@@ -25,7 +25,6 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.Collectors;
 import java.util.stream.LongStream;
-import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
@@ -70,9 +69,7 @@ class BrowserTailIT {
 
   @BeforeAll
   static void requireChromium() {
-    assumeTrue(System.getenv("REQUIRE_CHROMIUM") != null
-        || Stream.of(System.getenv("PATH").split(File.pathSeparator, -1))
-            .anyMatch(directory -> Files.isExecutable(Path.of(directory, "chromium"))),
+    assumeTrue(System.getenv("REQUIRE_CHROMIUM") != null || Programs.isInstalled("chromium"),
         "chromium is not installed");
   }
 

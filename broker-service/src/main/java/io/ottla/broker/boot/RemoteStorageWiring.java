@@ -1,6 +1,7 @@
 package io.ottla.broker.boot;
 
 import io.ottla.broker.remote.bucket.RateLimit;
+import io.ottla.broker.remote.s3.S3Bucket;
 import io.ottla.common.config.NodeConfig;
 import io.ottla.common.time.MonotonicClock;
 import java.util.Objects;
@@ -24,6 +25,11 @@ class RemoteStorageWiring {
       return Objects.requireNonNull(context.getBeanFactory()).getSingleton("nodeConfig") instanceof NodeConfig config
           && config.remoteStorage().isEnabled();
     }
+  }
+
+  @Bean
+  S3Bucket bucket(NodeConfig config) {
+    return new S3Bucket(config.remoteStorage());
   }
 
   @Bean

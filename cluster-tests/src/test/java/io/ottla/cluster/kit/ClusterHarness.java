@@ -75,6 +75,7 @@ public final class ClusterHarness implements BeforeEachCallback, AfterEachCallba
   private boolean trained = Boolean.getBoolean("ottla.cluster.aot");
   private final String java = ProcessHandle.current().info().command().orElseThrow();
   private Distribution distribution = new Distribution(new Installation(projectRoot()), java);
+  private @Nullable String bucketPrefix;
   private @Nullable OrphanGuard guard;
   private @Nullable Path directory;
 
@@ -117,6 +118,15 @@ public final class ClusterHarness implements BeforeEachCallback, AfterEachCallba
   /** Applies a setting to every node. */
   public ClusterHarness with(String setting, String value) {
     settings.put(setting, value);
+    return this;
+  }
+
+  /**
+   * Gives the cluster a prefix in the bucket of {@link SeaweedFs}. The server starts with the cluster, or the test is
+   * skipped. A setting of {@link #with}, such as another endpoint, takes precedence.
+   */
+  public ClusterHarness withBucket(String prefix) {
+    bucketPrefix = prefix;
     return this;
   }
 
@@ -214,6 +224,9 @@ public final class ClusterHarness implements BeforeEachCallback, AfterEachCallba
 
   /** Starts all nodes in the given directory, and waits until they are ready. */
   public void start(Path home) throws IOException {
+    if (bucketPrefix != null) {
+      SeaweedFs.shared().settings(bucketPrefix).forEach(settings::putIfAbsent);
+    }
     directory = Files.createDirectories(home);
     if (!open && new DataDirectory(home).secretFiles().isEmpty()) {
       new DataDirectory(home).createSecrets();

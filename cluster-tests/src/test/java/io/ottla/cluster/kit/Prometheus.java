@@ -13,7 +13,6 @@ import java.util.List;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.stream.Collectors;
-import java.util.stream.Stream;
 
 /** A Prometheus server on loopback that scrapes a cluster's nodes every second and evaluates the project's alerts. */
 public final class Prometheus implements AutoCloseable {
@@ -32,8 +31,7 @@ public final class Prometheus implements AutoCloseable {
 
   /** Returns whether Prometheus is installed on this machine. */
   public static boolean isInstalled() {
-    return Stream.of(System.getenv("PATH").split(":", -1))
-        .anyMatch(place -> Files.isExecutable(Path.of(place, "prometheus")));
+    return Programs.isInstalled("prometheus");
   }
 
   /**
