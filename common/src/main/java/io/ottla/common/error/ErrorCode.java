@@ -177,6 +177,12 @@ public enum ErrorCode {
   INVALID_SUBJECT(Outcome.REFUSED, false),
   /** A schema, its subject or the registry would exceed a limit. */
   SCHEMA_TOO_LARGE(Outcome.REFUSED, false),
+  /** The bucket has not delivered a tiered record in time. Sent only from metadata level 4. */
+  REMOTE_STORAGE_UNAVAILABLE(Outcome.REFUSED, true),
+  /** A tiered record is being downloaded, and should arrive shortly. Sent only from metadata level 4. */
+  REMOTE_READ_PENDING(Outcome.REFUSED, true),
+  /** An object in the bucket is missing or corrupt. Sent only from metadata level 4. */
+  REMOTE_OBJECT_CORRUPT(Outcome.REFUSED, false),
   /** An unexpected error that indicates a bug. The response does not expose internal details. */
   INTERNAL(Outcome.UNKNOWN, false),
 

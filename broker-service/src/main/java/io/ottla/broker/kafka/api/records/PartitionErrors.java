@@ -16,7 +16,8 @@ final class PartitionErrors {
    */
   static Errors of(ErrorCode code) {
     return switch (code) {
-      case BUSY, OVERLOADED, THROTTLED, LEADER_NOT_AVAILABLE, CONTROLLER_NOT_AVAILABLE -> Errors.NOT_LEADER_OR_FOLLOWER;
+      case BUSY, OVERLOADED, THROTTLED, LEADER_NOT_AVAILABLE, CONTROLLER_NOT_AVAILABLE, REMOTE_STORAGE_UNAVAILABLE,
+          REMOTE_READ_PENDING -> Errors.NOT_LEADER_OR_FOLLOWER;
       default -> KafkaErrors.of(code, Errors.TOPIC_AUTHORIZATION_FAILED);
     };
   }
