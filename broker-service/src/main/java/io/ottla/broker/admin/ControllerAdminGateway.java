@@ -32,6 +32,7 @@ import io.ottla.common.wire.admin.EndSessionsRequest;
 import io.ottla.common.wire.admin.ReassignPartitionsRequest;
 import io.ottla.common.wire.admin.ReassignPartitionsResponse;
 import io.ottla.common.wire.admin.RegistryRequest;
+import io.ottla.common.wire.admin.RemoteRequest;
 import io.ottla.common.wire.admin.UnregisterBrokerRequest;
 import io.ottla.common.wire.admin.UpdateFeaturesRequest;
 import java.time.Duration;
@@ -81,7 +82,7 @@ public final class ControllerAdminGateway implements AdminGateway {
           DeleteTopicRequest _, AlterTopicConfigsRequest _, AlterResourceConfigsRequest _,
           AlterClusterConfigsRequest _, DecommissionBrokerRequest _, UnregisterBrokerRequest _, AlterSecurityRequest _,
           AlterTopicSchemaRequest _, AlterQueueRequest _, UpdateFeaturesRequest _, EndSessionsRequest _,
-          RegistryRequest<?> _ ->
+          RegistryRequest<?> _, RemoteRequest<?> _ ->
         controllers.administer(request, clients);
       // @formatter:on
     };

@@ -9,6 +9,7 @@ import io.ottla.common.metadata.Endpoint;
 import io.ottla.common.metadata.FeatureRange;
 import io.ottla.common.metadata.MetadataLevel;
 import io.ottla.common.metadata.ReplicaLimit;
+import io.ottla.common.metadata.remote.BucketIdentity;
 import io.ottla.common.wire.broker.EndpointWire;
 import io.ottla.common.wire.broker.RegisterBrokerRequest;
 import io.ottla.common.wire.broker.RegisterBrokerResponse;
@@ -16,6 +17,7 @@ import io.ottla.common.wire.broker.RestartClass;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
+import java.util.Objects;
 import java.util.SortedMap;
 import java.util.UUID;
 import org.jspecify.annotations.Nullable;
@@ -98,7 +100,8 @@ public final class Registrar {
   public void register(List<StartedDirectory> directories, @Nullable String clusterId) throws InterruptedException {
     RestartClass restartClass = restartClass(directories);
     accepted(directories, clusterId, restartClass, registerWithRetries(request(directories, clusterId, restartClass,
-        ReplicaLimit.featuresFor(Runtime.getRuntime().maxMemory()))));
+        BucketIdentity.announce(ReplicaLimit.featuresFor(Runtime.getRuntime().maxMemory()),
+            Objects.toString(config.remoteStorage().url(), null)))));
   }
 
   RegisterBrokerRequest request(List<StartedDirectory> directories, @Nullable String clusterId,

@@ -9,6 +9,7 @@ import io.ottla.common.metadata.MetadataRecord.PartitionRecord;
 import io.ottla.common.metadata.MetadataRecord.ProducerIds;
 import io.ottla.common.metadata.MetadataRecord.RegisterBroker;
 import io.ottla.common.metadata.MetadataRecord.RegistryRecord;
+import io.ottla.common.metadata.MetadataRecord.RemoteRecord;
 import io.ottla.common.metadata.MetadataRecord.RemoveTopic;
 import io.ottla.common.metadata.MetadataRecord.SchemaRecord;
 import io.ottla.common.metadata.MetadataRecord.ScramRecord;
@@ -19,6 +20,7 @@ import io.ottla.common.metadata.queue.QueueDefinition;
 import io.ottla.common.metadata.queue.QueueImage;
 import io.ottla.common.metadata.queue.QueueOwner;
 import io.ottla.common.metadata.registry.RegistryEditor;
+import io.ottla.common.metadata.remote.RemoteImage;
 import io.ottla.common.metadata.settings.ShareGroupConfigs;
 import io.ottla.common.metadata.settings.TopicTyping;
 import io.ottla.common.security.ResourceType;
@@ -59,6 +61,7 @@ final class EntryApplication {
   private int level;
   private SecurityImage security;
   private QueueImage queues;
+  private RemoteImage remote;
   private @Nullable RegistryEditor registry;
 
   EntryApplication(MetadataImage before, long index, long term) {
@@ -76,6 +79,7 @@ final class EntryApplication {
     this.level = before.level();
     this.security = before.security();
     this.queues = before.queues();
+    this.remote = before.remote();
   }
 
   void apply(MetadataRecord change) {
@@ -95,6 +99,8 @@ final class EntryApplication {
       case FeatureLevel feature -> apply(feature);
       case SecurityRecord part -> apply(part);
       case RegistryRecord part -> apply(part);
+      case RemoteRecord part -> apply(part);
+      case MetadataRecord.NextProducerId next -> apply(next);
     }
   }
 
@@ -102,7 +108,7 @@ final class EntryApplication {
   MetadataImage finish() {
     touchedTopics.forEach((id, topic) -> topicsById = topicsById.plus(id, topic));
     MetadataImage image = new MetadataImage(index, term, brokers, topicsById, topicIdsByName, configs,
-        nextProducerId, level, security, queues, registry == null ? before.registry() : registry.build());
+        nextProducerId, level, security, queues, registry == null ? before.registry() : registry.build(), remote);
     EntryInvariants.check(before, image, this);
     return image;
   }
@@ -157,6 +163,7 @@ final class EntryApplication {
         queues = queues.minus(queue);
       }
     }
+    remote = remote.without(topic.id());
     deletedTopics.put(topic.id(), topic);
     changedPartitions.subMap(new TopicIdPartition(topic.id(), 0), new TopicIdPartition(topic.id(), Integer.MAX_VALUE))
         .clear();
@@ -244,6 +251,17 @@ final class EntryApplication {
     current(ids.brokerId(), ids.brokerEpoch(), ids);
     require(ids.nextProducerId() > nextProducerId, "producer ids are already allocated up to " + nextProducerId, ids);
     nextProducerId = ids.nextProducerId();
+  }
+
+  private void apply(MetadataRecord.NextProducerId next) {
+    require(level >= MetadataLevel.RELEASE_0_3, "producer ids cannot be skipped at metadata level " + level, next);
+    require(next.nextProducerId() > nextProducerId, "producer ids are already allocated up to " + nextProducerId, next);
+    nextProducerId = next.nextProducerId();
+  }
+
+  private void apply(RemoteRecord change) {
+    require(level >= MetadataLevel.RELEASE_0_3, "tiered storage is not supported at this metadata level", change);
+    remote = remote.apply(change, id -> TopicImage.partitionCount(knownTopic(id)));
   }
 
   private void apply(FeatureLevel feature) {

@@ -2,12 +2,14 @@ package io.ottla.common.metadata;
 
 import io.ottla.common.metadata.MetadataRecord.ConfigRecord;
 import io.ottla.common.metadata.MetadataRecord.FeatureLevel;
+import io.ottla.common.metadata.MetadataRecord.RemoteRecord;
 import io.ottla.common.metadata.MetadataRecord.SchemaRecord;
 import io.ottla.common.metadata.MetadataRecord.SecurityRecord;
 import io.ottla.common.metadata.queue.QueueDefinition;
 import io.ottla.common.metadata.queue.QueueImage;
 import io.ottla.common.metadata.registry.RegistryEditor;
 import io.ottla.common.metadata.registry.RegistryImage;
+import io.ottla.common.metadata.remote.RemoteImage;
 import io.ottla.common.metadata.settings.TopicTyping;
 import io.ottla.common.security.SecurityImage;
 import java.io.IOException;
@@ -32,6 +34,7 @@ public final class ImageBuilder {
   private int level = MetadataLevel.FIRST;
   private SecurityImage security = SecurityImage.EMPTY;
   private QueueImage queues = QueueImage.EMPTY;
+  private RemoteImage remote = RemoteImage.EMPTY;
   private @Nullable OpenTopic open;
   private @Nullable RegistryEditor registry;
 
@@ -65,7 +68,7 @@ public final class ImageBuilder {
     topic.partitions.add(state);
   }
 
-  /** Adds a config, schema, queue, feature level or security record, which have the same form as in log entries. */
+  /** Adds a config, schema, queue, feature level, security or remote record, in the form of log entries. */
   public void add(MetadataRecord part) {
     switch (part) {
       case ConfigRecord(ConfigResource resource, String key, String value) when value != null ->
@@ -80,6 +83,10 @@ public final class ImageBuilder {
         require(topicsById.containsKey(queue.topicId()) && queues.get(queue.name(), queue.topicId()) == null,
             "queue " + queue.name() + " has no topic or occurs twice");
         queues = queues.plus(queue);
+      }
+      case RemoteRecord change -> {
+        closeTopic();
+        remote = remote.apply(change, id -> TopicImage.partitionCount(topicsById.get(id)));
       }
       case SecurityRecord change -> security = SecurityRecords.apply(security, change, index);
       case ConfigRecord _,FeatureLevel _ -> throw new IllegalArgumentException("invalid record " + part);
@@ -163,7 +170,7 @@ public final class ImageBuilder {
     closeTopic();
     configs.forEach(this::deriveTyping);
     MetadataImage image = new MetadataImage(index, term, brokers, topicsById, topicIdsByName, configs,
-        nextProducerId, level, security, queues, registry == null ? RegistryImage.EMPTY : registry.build());
+        nextProducerId, level, security, queues, registry == null ? RegistryImage.EMPTY : registry.build(), remote);
     String actual = image.digest();
     if (!actual.equals(digest)) {
       throw new IOException("snapshot " + index + ":" + term + " has digest " + actual + ", but its stored digest "

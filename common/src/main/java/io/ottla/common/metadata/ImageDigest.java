@@ -84,6 +84,8 @@ final class ImageDigest {
     if (image.registry().revision() > 0) {
       write(image.registry());
     }
+    flush();
+    image.remote().forEachRecord(part -> hash.update(MetadataJson.encode(List.of(part))));
   }
 
   /** A schema is represented by its fingerprint, so the time does not depend on the size of the texts. */

@@ -70,12 +70,20 @@ public record MetadataDelta(MetadataImage before, MetadataImage image,
     return of(before, index, term, records).image();
   }
 
+  /**
+   * Returns the existing partitions whose remote log, download or generation has changed, or whose topic has started
+   * or stopped to use the bucket. These changes do not appear in {@link #changedPartitions}.
+   */
+  public SortedSet<TopicIdPartition> changedRemoteLogs() {
+    return image.remote().changedSince(before.remote(), id -> TopicImage.partitionCount(image.topicsById().get(id)));
+  }
+
   /** Returns whether the two images have the same content and differ at most in their log position. */
   public boolean isEmpty() {
     return changedPartitions.isEmpty() && createdTopics.isEmpty() && deletedTopics.isEmpty() && changedBrokers.isEmpty()
         && changedConfigs.isEmpty() && before.nextProducerId() == image.nextProducerId()
         && before.level() == image.level() && before.queues().equals(image.queues())
-        && before.registry().revision() == image.registry().revision()
+        && before.remote().equals(image.remote()) && before.registry().revision() == image.registry().revision()
         && before.security().changedAt() == image.security().changedAt();
   }
 }

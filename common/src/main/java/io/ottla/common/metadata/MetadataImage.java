@@ -3,11 +3,13 @@ package io.ottla.common.metadata;
 import io.ottla.common.metadata.queue.QueueImage;
 import io.ottla.common.metadata.queue.QueuesByTopic;
 import io.ottla.common.metadata.registry.RegistryImage;
+import io.ottla.common.metadata.remote.RemoteImage;
 import io.ottla.common.metadata.settings.BrokerConfigs;
 import io.ottla.common.metadata.settings.ClusterConfigs;
 import io.ottla.common.metadata.settings.ConfigKey;
 import io.ottla.common.metadata.settings.ConfigValue;
 import io.ottla.common.metadata.settings.GroupConfigs;
+import io.ottla.common.metadata.settings.RemoteConfigs;
 import io.ottla.common.metadata.settings.TopicConfigs;
 import io.ottla.common.metadata.settings.TopicSettings;
 import io.ottla.common.security.SecurityImage;
@@ -34,7 +36,7 @@ public final class MetadataImage {
   /** The image before the first log entry. */
   public static final MetadataImage EMPTY = new MetadataImage(0, 0, TreePMap.empty(), HashTreePMap.empty(),
       TreePMap.empty(), TreePMap.empty(), 0, MetadataLevel.FIRST, SecurityImage.EMPTY, QueueImage.EMPTY,
-      RegistryImage.EMPTY);
+      RegistryImage.EMPTY, RemoteImage.EMPTY);
 
   private final long index;
   private final long term;
@@ -47,13 +49,15 @@ public final class MetadataImage {
   private final SecurityImage security;
   private final QueueImage queues;
   private final RegistryImage registry;
+  private final RemoteImage remote;
   private final Map<InternalTopic, UUID> internalTopicIds = new EnumMap<>(InternalTopic.class);
   private volatile @Nullable QueuesByTopic queuesByTopic;
 
   MetadataImage(long index, long term, TreePMap<Integer, BrokerRegistration> brokers,
       HashPMap<UUID, TopicImage> topicsById, TreePMap<String, UUID> topicIdsByName,
       TreePMap<ConfigResource, TreePMap<String, String>> configs, long nextProducerId, int level,
-      SecurityImage security, QueueImage queues, RegistryImage registry) {
+      SecurityImage security, QueueImage queues, RegistryImage registry, RemoteImage remote) {
+    this.remote = remote;
     this.queues = queues;
     this.registry = registry;
     this.index = index;
@@ -113,7 +117,7 @@ public final class MetadataImage {
     return hidden.isEmpty()
         ? this
         : new MetadataImage(index, term, brokers, topicsById, topicIdsByName.minusAll(hidden), configs, nextProducerId,
-            level, security, queues, registry);
+            level, security, queues, registry, remote);
   }
 
   public int topicCount() {
@@ -295,6 +299,11 @@ public final class MetadataImage {
     return registry;
   }
 
+  /** Returns the committed state of the bucket. */
+  public RemoteImage remote() {
+    return remote;
+  }
+
   /** Returns the first producer id that has not been allocated to a broker. */
   public long nextProducerId() {
     return nextProducerId;
@@ -343,7 +352,8 @@ public final class MetadataImage {
 
   private ConfigValue effectiveValue(Map<String, String> own, ConfigKey key) {
     return usable(own.get(key.name()), key, ConfigValue.Source.TOPIC)
-        .or(() -> usable(configs(ConfigResource.CLUSTER).get(key.clusterName()), key, ConfigValue.Source.CLUSTER))
+        .or(() -> usable(RemoteConfigs.isInherited(key) ? configs(ConfigResource.CLUSTER).get(key.clusterName()) : null,
+            key, ConfigValue.Source.CLUSTER))
         .orElseGet(() -> new ConfigValue(key.name(), key.defaultValue(), ConfigValue.Source.DEFAULT));
   }
 

@@ -8,6 +8,9 @@ import io.ottla.common.metadata.registry.RegistryMode;
 import io.ottla.common.metadata.registry.SchemaContent;
 import io.ottla.common.metadata.registry.SchemaReference;
 import io.ottla.common.metadata.registry.SchemaType;
+import io.ottla.common.metadata.remote.RemoteLog;
+import io.ottla.common.metadata.remote.RemoteOrigin;
+import io.ottla.common.metadata.remote.RemoteTopic;
 import io.ottla.common.security.Acl;
 import io.ottla.common.security.ApiKey;
 import io.ottla.common.security.QuotaEntity;
@@ -167,6 +170,9 @@ public sealed interface MetadataRecord {
    */
   record ProducerIds(int brokerId, long brokerEpoch, long nextProducerId) implements MetadataRecord {}
 
+  /** Skips the producer ids of a restored cluster. Requires metadata level {@link MetadataLevel#RELEASE_0_3}. */
+  record NextProducerId(long nextProducerId) implements MetadataRecord {}
+
   /**
    * Raises the level of a feature; {@code name} must be {@link MetadataLevel#FEATURE}. Later entries may contain
    * records that older versions cannot read.
@@ -228,6 +234,41 @@ public sealed interface MetadataRecord {
 
   /** Skips schema ids in a {@link QuorumRecovery} or a restore. */
   record NextSchemaId(long nextId) implements RegistryRecord {}
+
+  /** A change to the state of the bucket. Requires metadata level {@link MetadataLevel#RELEASE_0_3}. */
+  sealed interface RemoteRecord extends MetadataRecord {
+    /** Starts a topic's use of the bucket, or raises its generation and keeps its logs. See {@link RemoteTopic}. */
+    record Topic(UUID topicId, RemoteTopic.Kind kind, long generation, long initialGeneration,
+        List<RemoteOrigin> origins)
+        implements
+          RemoteRecord {
+      public Topic {
+        origins = List.copyOf(origins);
+      }
+    }
+
+    /** Ends a topic's use of the bucket, and adds a pending deletion. The removal of a topic does so too. */
+    record Disable(UUID topicId) implements RemoteRecord {}
+
+    /** Replaces a partition's remote log. */
+    record Log(UUID topicId, int partition, RemoteLog log) implements RemoteRecord {}
+
+    /** Sets the copy that a restored partition must download, or ends the download if {@code copy} is null. */
+    record Download(UUID topicId, int partition, @Nullable RemoteLog copy) implements RemoteRecord {}
+
+    /** Adds or replaces a topic's pending deletion. */
+    record Deletion(UUID topicId, long generation, List<RemoteOrigin> origins) implements RemoteRecord {
+      public Deletion {
+        origins = List.copyOf(origins);
+      }
+    }
+
+    /** Removes a topic's pending deletion. */
+    record FinishDeletion(UUID topicId) implements RemoteRecord {}
+
+    /** Allows the deletion of the objects that another cluster has written. */
+    record Adoption(String clusterId) implements RemoteRecord {}
+  }
 
   /** A change to users, API keys, ACLs or quotas. Requires metadata level {@link MetadataLevel#SECURITY} or higher. */
   sealed interface SecurityRecord extends MetadataRecord {}

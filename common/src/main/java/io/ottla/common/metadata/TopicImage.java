@@ -115,4 +115,9 @@ public final class TopicImage {
   public String toString() {
     return "TopicImage[id=" + id + ", name=" + name + ", partitions=" + partitions + "]";
   }
+
+  /** Returns the number of partitions, or 0 if there is no topic. */
+  static int partitionCount(@Nullable TopicImage topic) {
+    return topic == null ? 0 : topic.partitions().size();
+  }
 }

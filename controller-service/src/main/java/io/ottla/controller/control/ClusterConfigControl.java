@@ -9,6 +9,7 @@ import io.ottla.common.metadata.MetadataRecord;
 import io.ottla.common.metadata.MetadataRecord.ConfigRecord;
 import io.ottla.common.metadata.settings.BalanceConfigs;
 import io.ottla.common.metadata.settings.ClusterConfigs;
+import io.ottla.common.metadata.settings.RemoteConfigs;
 import io.ottla.common.metadata.settings.TopicConfigs;
 import io.ottla.common.wire.admin.AlterClusterConfigsRequest;
 import io.ottla.common.wire.admin.AlterTopicConfigsRequest.Change;
@@ -41,6 +42,14 @@ final class ClusterConfigControl {
       if (name.equals(BalanceConfigs.MODE.name()) && BalanceConfigs.OFF.equals(value)) {
         BalanceRun.recordOf(image, false).ifPresent(records::add);
       }
+    }
+    if (!records.isEmpty()) {
+      records.addAll(RemoteSettingsControl.recordsOfDefaults(image, records));
+    }
+    EntrySize size = EntrySize.of(records);
+    if (!size.fits()) {
+      throw new OttlaException(ErrorCode.INVALID_CONFIG, "The change starts or ends the copies of too many topics: it "
+          + "takes " + size.describe() + ". Set " + RemoteConfigs.BACKUP_ENABLE + " on some of the topics first.");
     }
     return records.isEmpty() || request.validateOnly()
         ? Decision.accept(List.of(), new AlterTopicConfigsResponse(image.index()), image.index())

@@ -42,6 +42,7 @@ import io.ottla.common.wire.admin.EndSessionsRequest;
 import io.ottla.common.wire.admin.ReassignPartitionsRequest;
 import io.ottla.common.wire.admin.ReassignPartitionsResponse;
 import io.ottla.common.wire.admin.RegistryRequest;
+import io.ottla.common.wire.admin.RemoteRequest;
 import io.ottla.common.wire.admin.UnregisterBrokerRequest;
 import io.ottla.common.wire.admin.UpdateFeaturesRequest;
 import io.ottla.common.wire.broker.AllocateProducerIdsRequest;
@@ -273,6 +274,7 @@ public class ClusterControl {
           RegistryChange<?> change = RegistryRules.decide(image, registry);
           yield Decision.accept(change.records(), change.response(), image.index());
         }
+        case RemoteRequest<?> remote -> RemoteControl.decide(image, remote, topics, active.lastRemovalIndex);
         case AlterClusterConfigsRequest alter -> ClusterConfigControl.alter(image, alter);
         case AlterResourceConfigsRequest alter -> ResourceConfigControl.alter(image, alter);
         case ElectLeadersRequest elect ->

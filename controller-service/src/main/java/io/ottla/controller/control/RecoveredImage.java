@@ -60,6 +60,9 @@ public final class RecoveredImage {
     records.addAll(skippedIds(copy, epoch, index));
     records.addAll(TopicOrigin.recordsOfSkip(copy, EPOCH_MARGIN));
     copy.queues().values().forEach(queue -> records.add(skippedGenerations(queue, epoch)));
+    // Lost entries may have committed manifests. The new generation makes every remote log unverified.
+    copy.remote().topics().forEach((id, topic) -> records.add(
+        new MetadataRecord.RemoteRecord.Topic(id, topic.kind(), index, topic.initialGeneration(), topic.origins())));
     records.add(new MetadataRecord.EndSessions(null, index)); // a lost entry may have ended a console session
     return records;
   }

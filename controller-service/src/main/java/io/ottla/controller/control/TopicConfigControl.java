@@ -74,6 +74,7 @@ final class TopicConfigControl {
         records.add(new ConfigRecord(resource, name, wanted.get(name)));
       }
     }
+    records.addAll(RemoteSettingsControl.recordsOfChange(image, found, wanted));
     KeyFence.recordOfChange(image, found, typing).ifPresent(records::add);
     clearElrs(found, image.configuredMinIsr(found), after.minInsyncReplicas(), records);
     EntrySize size = EntrySize.of(records);

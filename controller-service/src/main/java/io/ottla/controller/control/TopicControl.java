@@ -17,6 +17,7 @@ import io.ottla.common.metadata.PartitionState;
 import io.ottla.common.metadata.TopicImage;
 import io.ottla.common.metadata.TopicName;
 import io.ottla.common.metadata.TopicOrigin;
+import io.ottla.common.metadata.remote.RemoteTopic;
 import io.ottla.common.metadata.settings.ClusterConfigs;
 import io.ottla.common.metadata.settings.TopicConfigs;
 import io.ottla.common.random.RandomSource;
@@ -26,6 +27,7 @@ import io.ottla.common.wire.admin.CreateTopicRequest;
 import io.ottla.common.wire.admin.CreateTopicResponse;
 import io.ottla.common.wire.admin.DeleteTopicRequest;
 import io.ottla.common.wire.admin.DeleteTopicResponse;
+import io.ottla.common.wire.admin.RestoreTopicRequest;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -35,6 +37,7 @@ import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.UUID;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Validates requests to create topics, add partitions and delete topics, and generates their records. The methods are
@@ -69,6 +72,12 @@ final class TopicControl {
    * @param removedUpTo a metadata log index after which no topic has been deleted
    */
   Decision<CreateTopicResponse> create(MetadataImage image, long removedUpTo, CreateTopicRequest request) {
+    return create(image, removedUpTo, request, null);
+  }
+
+  /** @param restore the remote state with which the topic starts, or null for an empty topic */
+  Decision<CreateTopicResponse> create(MetadataImage image, long removedUpTo, CreateTopicRequest request,
+      @Nullable RestoreTopicRequest restore) {
     UUID chosen = request.topicId();
     if (chosen != null && !request.validateOnly()) {
       Optional<TopicImage> existingTopic = image.topic(chosen);
@@ -83,7 +92,8 @@ final class TopicControl {
     }
     boolean usesDefault = request.replicationFactor() == null && request.assignments() == null;
     return create(image, request, true,
-        usesDefault ? clusterNumber(image, ClusterConfigs.DEFAULT_REPLICATION_FACTOR, DEFAULT_REPLICATION) : 0);
+        usesDefault ? clusterNumber(image, ClusterConfigs.DEFAULT_REPLICATION_FACTOR, DEFAULT_REPLICATION) : 0,
+        restore);
   }
 
   /** Returns the existing topic to a client that retries a successful creation because the response was lost. */
@@ -120,7 +130,7 @@ final class TopicControl {
                 : STATE_PARTITIONS,
             replicationFactor(image, ClusterConfigs.OFFSETS_TOPIC_REPLICATION_FACTOR), null,
             offsets ? OFFSETS_CONFIGS : STATE_CONFIGS, false),
-        false, clusterNumber(image, ClusterConfigs.OFFSETS_TOPIC_REPLICATION_FACTOR, DEFAULT_REPLICATION));
+        false, clusterNumber(image, ClusterConfigs.OFFSETS_TOPIC_REPLICATION_FACTOR, DEFAULT_REPLICATION), null);
     List<MetadataRecord> records = new ArrayList<>(decision.records());
     String id = ((TopicRecord) records.getFirst()).topicId().toString();
     records.add(new ConfigRecord(ConfigResource.CLUSTER, internal.idSetting(), id));
@@ -128,29 +138,40 @@ final class TopicControl {
   }
 
   /**
-   * @param limited whether to enforce the brokers' replica limits; false for internal topics, because coordinators
-   *     must work even on full brokers
+   * @param ofUser false for internal topics, which never use the bucket, and are exempt from the brokers' replica
+   *     limits because coordinators must work even on full brokers
    * @param wantedFactor the configured replication factor before it was capped, or 0 if the client has chosen it
    */
-  private Decision<CreateTopicResponse> create(MetadataImage image, CreateTopicRequest request, boolean limited,
-      int wantedFactor) {
+  private Decision<CreateTopicResponse> create(MetadataImage image, CreateTopicRequest request, boolean ofUser,
+      int wantedFactor, @Nullable RestoreTopicRequest restore) {
     checkName(image, request.name());
     List<List<Integer>> assignments = assignments(image, request);
     int replicationFactor = assignments.getFirst().size();
     SortedMap<String, String> configs = checkedConfigs(image, request, replicationFactor);
-    List<MetadataRecord> records = records(image, request, assignments, configs);
+    RemoteTopic.Kind kind = ofUser
+        ? RemoteSettingsControl.prepareCreation(image, request.name(), assignments.size(), configs,
+            restore == null ? null : restore.kind())
+        : null;
+    UUID topicId = request.topicId() == null ? unusedId(image) : request.topicId();
+    List<MetadataRecord> records =
+        records(image, topicId, request.name(), assignments, configs, restore == null ? 0 : restore.leaderEpoch());
+    if (restore != null) {
+      records.addAll(RemoteControl.recordsOfRestore(image, topicId, assignments.size(), restore));
+    } else if (kind != null) {
+      records.add(RemoteSettingsControl.recordOfCreation(image, topicId, kind));
+    }
     MissingReplicas.recordOfCreation(image, request.name(), wantedFactor, replicationFactor).ifPresent(records::add);
     if (request.assignments() != null && !configs.containsKey(TopicConfigs.REPLICA_BALANCE_ENABLE)) {
       ManualAssignment.recordOfExclusion(image, request.name()).ifPresent(records::add);
     }
     checkSize(request.name(), records, replicationFactor);
-    if (limited) {
+    if (ofUser) {
       new ReplicaCounts(image).add(assignments, ErrorCode.INVALID_PARTITIONS);
     }
     return request.validateOnly()
         ? Decision.accept(List.of(),
             new CreateTopicResponse(null, request.name(), assignments.size(), replicationFactor, 0), image.index())
-        : Decision.accept(records, new CreateTopicResponse(((TopicRecord) records.getFirst()).topicId(), request.name(),
+        : Decision.accept(records, new CreateTopicResponse(topicId, request.name(),
             assignments.size(), replicationFactor, image.index() + 1), image.index());
   }
 
@@ -167,6 +188,9 @@ final class TopicControl {
           + " partitions; the partition count can only be increased, but the request specifies " + partitions + ".");
     }
     checkPartitionCount(partitions);
+    if (image.remote().topic(found.id()) != null) {
+      RemoteSettingsControl.requireRestorable(found.name(), partitions);
+    }
     RecoveryControl.requireFinished(image, "Partitions cannot be added");
     int replicationFactor = found.partitions().getFirst().target().size();
     List<List<Integer>> assignments = request.assignments();
@@ -328,21 +352,19 @@ final class TopicControl {
     return configs;
   }
 
-  private List<MetadataRecord> records(MetadataImage image, CreateTopicRequest request,
-      List<List<Integer>> assignments, SortedMap<String, String> configs) {
-    UUID chosen = request.topicId();
-    UUID topicId = chosen == null ? unusedId(image) : chosen;
+  private static List<MetadataRecord> records(MetadataImage image, UUID topicId, String name,
+      List<List<Integer>> assignments, SortedMap<String, String> configs, int leastLeaderEpoch) {
     List<MetadataRecord> records = new ArrayList<>();
-    records.add(new TopicRecord(topicId, request.name()));
-    int leaderEpoch = TopicOrigin.nextLeaderEpoch(image, request.name());
+    records.add(new TopicRecord(topicId, name));
+    int leaderEpoch = Math.max(leastLeaderEpoch, TopicOrigin.nextLeaderEpoch(image, name));
     // Partitions with the same replicas have the same initial state, so they share one instance.
     Map<List<Integer>, PartitionState> states = new HashMap<>();
     for (int number = 0; number < assignments.size(); number++) {
       records.add(new PartitionRecord(topicId, number,
           states.computeIfAbsent(assignments.get(number), replicas -> created(image, replicas, leaderEpoch))));
     }
-    records.addAll(TopicOrigin.recordsOfCreation(image, request.name()));
-    configs.forEach((key, value) -> records.add(new ConfigRecord(ConfigResource.topic(request.name()), key, value)));
+    records.addAll(TopicOrigin.recordsOfCreation(image, name));
+    configs.forEach((key, value) -> records.add(new ConfigRecord(ConfigResource.topic(name), key, value)));
     return records;
   }
 

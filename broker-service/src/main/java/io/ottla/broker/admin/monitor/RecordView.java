@@ -8,6 +8,7 @@ import io.ottla.common.metadata.MetadataRecord.ConfigRecord;
 import io.ottla.common.metadata.MetadataRecord.PartitionChange;
 import io.ottla.common.metadata.MetadataRecord.PartitionRecord;
 import io.ottla.common.metadata.MetadataRecord.QueueRecord;
+import io.ottla.common.metadata.MetadataRecord.RemoteRecord;
 import io.ottla.common.metadata.MetadataRecord.SecurityRecord;
 import io.ottla.common.metadata.MetadataRecord.UserRecord;
 import io.ottla.common.metadata.PartitionState;
@@ -126,6 +127,9 @@ final class RecordView {
       case MetadataRecord.RemoveQueue queue -> named(new Fields("RemoveQueue"), queue.name());
       case MetadataRecord.FeatureLevel feature ->
           new Fields("FeatureLevel").put("name", feature.name()).put("level", feature.level());
+      case MetadataRecord.NextProducerId next ->
+          new Fields("NextProducerId").put("next_producer_id", next.nextProducerId());
+      case RemoteRecord part -> remote(part);
       case SecurityRecord security -> security(security);
       case MetadataRecord.RegistryRecord registry -> registry(registry);
     };
@@ -163,6 +167,22 @@ final class RecordView {
     String name = image.topic(id).map(TopicImage::name).orElse(created.get(id));
     return new Fields(type).put("topic", name).put("topic_id", id)
         .onlyIf(permissions.allows(AclOperation.DESCRIBE, ResourceType.TOPIC, name == null ? Acl.ANY : name));
+  }
+
+  private Fields remote(RemoteRecord change) {
+    return switch (change) {
+      case RemoteRecord.Topic part ->
+          topic("RemoteTopic", part.topicId()).put("kind", part.kind()).put("generation", part.generation());
+      case RemoteRecord.Disable part -> topic("RemoveRemoteTopic", part.topicId());
+      case RemoteRecord.Log part -> topic("RemoteLog", part.topicId()).put("partition", part.partition())
+          .put("start_offset", part.log().startOffset()).put("end_offset", part.log().endOffset())
+          .put("bytes", part.log().bytes());
+      case RemoteRecord.Download part -> topic("RemoteDownload", part.topicId()).put("partition", part.partition())
+          .put("finished", part.copy() == null);
+      case RemoteRecord.Deletion part -> topic("RemoteDeletion", part.topicId()).put("generation", part.generation());
+      case RemoteRecord.FinishDeletion part -> topic("RemoveRemoteDeletion", part.topicId());
+      case RemoteRecord.Adoption part -> new Fields("AdoptCluster").put("cluster_id", part.clusterId());
+    };
   }
 
   private Fields config(ConfigRecord config) {

@@ -41,6 +41,7 @@ import io.ottla.common.wire.admin.ElectLeadersRequest;
 import io.ottla.common.wire.admin.EndSessionsRequest;
 import io.ottla.common.wire.admin.ReassignPartitionsRequest;
 import io.ottla.common.wire.admin.RegistryRequest;
+import io.ottla.common.wire.admin.RemoteRequest;
 import io.ottla.common.wire.admin.UnregisterBrokerRequest;
 import io.ottla.common.wire.admin.UpdateFeaturesRequest;
 import io.ottla.common.wire.broker.AllocateProducerIdsRequest;
@@ -183,7 +184,7 @@ public final class ControllerClient implements ControllerCalls, AutoCloseable {
       // @formatter:on
       case EndSessionsRequest _ -> true;
       case DeleteSubjectRequest _ -> false; // a retry fails, or deletes the next latest version
-      case RegistryRequest<?> _ -> true;
+      case RegistryRequest<?> _,RemoteRequest<?> _ -> true;
       case UpdateFeaturesRequest _ -> false; // may take long, because it waits for unresponsive controllers
       case BalanceRequest _ -> false; // may take long, because it plans for every partition
       case DeleteTopicRequest _,UnregisterBrokerRequest _ -> false;

@@ -91,6 +91,7 @@ import io.ottla.common.wire.admin.EndSessionsRequest;
 import io.ottla.common.wire.admin.ReassignPartitionsRequest;
 import io.ottla.common.wire.admin.ReassignPartitionsResponse;
 import io.ottla.common.wire.admin.RegistryRequest;
+import io.ottla.common.wire.admin.RemoteRequest;
 import io.ottla.common.wire.admin.UnregisterBrokerRequest;
 import io.ottla.common.wire.admin.UnregisterBrokerResponse;
 import io.ottla.common.wire.admin.UpdateFeaturesRequest;
@@ -539,7 +540,7 @@ final class FakeCluster
           () -> new OttlaException(ErrorCode.UNKNOWN_TOPIC, "Topic " + delete.name() + " not found.")).id(), 5);
       case AlterTopicConfigsRequest _,AlterClusterConfigsRequest _,AlterSecurityRequest _ ->
           new AlterTopicConfigsResponse(5);
-      case AlterResourceConfigsRequest _ -> new AlterTopicConfigsResponse(5);
+      case AlterResourceConfigsRequest _,RemoteRequest<?> _ -> new AlterTopicConfigsResponse(5);
       case EndSessionsRequest end -> {
         change(List.of(new MetadataRecord.EndSessions(EndedSessions.keyOf(end.user()), image.index() + 1)));
         yield new AlterTopicConfigsResponse(image.index());

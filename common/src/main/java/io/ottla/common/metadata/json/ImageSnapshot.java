@@ -16,8 +16,8 @@ import org.jspecify.annotations.Nullable;
  * The streaming codec of metadata snapshots: one JSON object per line, in a canonical order, so that equal images have
  * equal bytes. The order is: the header; the metadata level, if it was raised; brokers by id; topics by name, each
  * followed by its partitions and its schema; settings; the next producer id, if any was allocated; users, API keys,
- * ACLs and quotas; queues; the schema registry ({@link RegistryLines}); the footer. The level, schema, settings, queue
- * and security lines are the same records as in log entries. Thread-safe.
+ * ACLs and quotas; queues; the schema registry ({@link RegistryLines}); the state of the bucket; the footer. The
+ * level, schema, settings, queue, security and bucket lines are the same records as in log entries. Thread-safe.
  */
 public final class ImageSnapshot {
   /** The value that represents {@link PartitionState#UNASSIGNED_DIRECTORY} in a partition's directory numbers. */

@@ -14,6 +14,7 @@ import io.ottla.common.metadata.MetadataRecord.PartitionRecord;
 import io.ottla.common.metadata.MetadataRecord.ProducerIds;
 import io.ottla.common.metadata.MetadataRecord.QuotaRecord;
 import io.ottla.common.metadata.MetadataRecord.RegisterBroker;
+import io.ottla.common.metadata.MetadataRecord.RemoteRecord;
 import io.ottla.common.metadata.MetadataRecord.RemoveAcl;
 import io.ottla.common.metadata.MetadataRecord.RemoveApiKey;
 import io.ottla.common.metadata.MetadataRecord.RemoveScramCredential;
@@ -30,12 +31,14 @@ import io.ottla.common.metadata.PartitionState;
 import io.ottla.common.metadata.queue.QueueDefinition;
 import io.ottla.common.metadata.queue.QueueOwner;
 import io.ottla.common.metadata.queue.Webhook;
+import io.ottla.common.metadata.remote.RemoteOrigin;
 import io.ottla.common.security.Acl;
 import io.ottla.common.security.ApiKey;
 import io.ottla.common.security.QuotaEntity;
 import io.ottla.common.security.ScramCredential;
 import io.ottla.common.security.User;
 import java.util.Collection;
+import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
@@ -80,8 +83,24 @@ final class MetadataJsonSize {
       case MetadataRecord.SubjectVersionRecord version -> text(version.subject());
       case MetadataRecord.DeleteSubjectVersions delete -> text(delete.subject()) + numbers(delete.schemaVersions());
       case MetadataRecord.RegistrySettingsRecord settings -> text(settings.subject());
-      case MetadataRecord.NextSchemaId _ -> 0;
+      case MetadataRecord.NextSchemaId _,MetadataRecord.NextProducerId _ -> 0;
+      case RemoteRecord part -> bound(part);
     };
+  }
+
+  private static int bound(RemoteRecord part) {
+    return switch (part) {
+      case RemoteRecord.Topic topic -> origins(topic.origins());
+      case RemoteRecord.Deletion deletion -> origins(deletion.origins());
+      case RemoteRecord.Log log -> text(log.log().manifest());
+      case RemoteRecord.Download download -> download.copy() == null ? 0 : text(download.copy().manifest());
+      case RemoteRecord.Adoption adoption -> text(adoption.clusterId());
+      case RemoteRecord.Disable _,RemoteRecord.FinishDeletion _ -> 0;
+    };
+  }
+
+  private static int origins(List<RemoteOrigin> origins) {
+    return origins.stream().mapToInt(origin -> REFERENCE + ID + text(origin.clusterId())).sum();
   }
 
   private static int bound(RegisterBroker register) {

@@ -15,6 +15,7 @@ import io.ottla.common.metadata.MetadataRecord.PartitionRecord;
 import io.ottla.common.metadata.MetadataRecord.ProducerIds;
 import io.ottla.common.metadata.MetadataRecord.QuotaRecord;
 import io.ottla.common.metadata.MetadataRecord.RegisterBroker;
+import io.ottla.common.metadata.MetadataRecord.RemoteRecord;
 import io.ottla.common.metadata.MetadataRecord.RemoveAcl;
 import io.ottla.common.metadata.MetadataRecord.RemoveApiKey;
 import io.ottla.common.metadata.MetadataRecord.RemoveScramCredential;
@@ -93,6 +94,14 @@ final class RecordJson {
       case MetadataRecord.DeleteSubjectVersions delete -> new Typed("DeleteSubjectVersions", delete);
       case MetadataRecord.RegistrySettingsRecord settings -> new Typed("RegistrySettings", settings);
       case MetadataRecord.NextSchemaId next -> new Typed("NextSchemaId", next);
+      case MetadataRecord.NextProducerId next -> new Typed("NextProducerId", next);
+      case RemoteRecord.Topic part -> new Typed("RemoteTopic", part);
+      case RemoteRecord.Disable part -> new Typed("RemoveRemoteTopic", part);
+      case RemoteRecord.Log part -> new Typed("RemoteLog", part);
+      case RemoteRecord.Download part -> new Typed("RemoteDownload", part);
+      case RemoteRecord.Deletion part -> new Typed("RemoteDeletion", part);
+      case RemoteRecord.FinishDeletion part -> new Typed("RemoveRemoteDeletion", part);
+      case RemoteRecord.Adoption part -> new Typed("AdoptCluster", part);
     };
   }
 
@@ -127,6 +136,14 @@ final class RecordJson {
       case "DeleteSubjectVersions" -> in.fields(MetadataRecord.DeleteSubjectVersions.class);
       case "RegistrySettings" -> in.fields(MetadataRecord.RegistrySettingsRecord.class);
       case "NextSchemaId" -> in.fields(MetadataRecord.NextSchemaId.class);
+      case "NextProducerId" -> in.fields(MetadataRecord.NextProducerId.class);
+      case "RemoteTopic" -> in.fields(RemoteRecord.Topic.class);
+      case "RemoveRemoteTopic" -> in.fields(RemoteRecord.Disable.class);
+      case "RemoteLog" -> in.fields(RemoteRecord.Log.class);
+      case "RemoteDownload" -> in.fields(RemoteRecord.Download.class);
+      case "RemoteDeletion" -> in.fields(RemoteRecord.Deletion.class);
+      case "RemoveRemoteDeletion" -> in.fields(RemoteRecord.FinishDeletion.class);
+      case "AdoptCluster" -> in.fields(RemoteRecord.Adoption.class);
       default -> throw new MetadataReplayException("unknown type " + type);
     };
   }

@@ -67,6 +67,7 @@ final class SnapshotWriter {
       line(RecordJson.stored(new MetadataRecord.QueueRecord(queue)));
     }
     RegistryLines.write(image.registry(), this::line);
+    image.remote().forEachRecord(part -> line(RecordJson.stored(part)));
     line(new Typed("End", new ImageSnapshot.Footer(lines, image.digest())));
   }
 

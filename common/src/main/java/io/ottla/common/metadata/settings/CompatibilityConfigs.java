@@ -9,8 +9,6 @@ import java.util.stream.Stream;
  * expect to read them back. A setting accepts only Kafka's default if any other value would promise a behavior.
  */
 final class CompatibilityConfigs {
-  private static final long MAX = Long.MAX_VALUE;
-  private static final String NO_TIERS = "Ottla has no tiered storage";
   private static final String FIXED_LEVEL = "brokers compress with a fixed level";
   private static final String ONE_FORMAT = "records always have format version 2";
 
@@ -23,26 +21,13 @@ final class CompatibilityConfigs {
         flag("errors.deadletterqueue.group.enable", "Whether share groups may use the topic for dead letters.")
             .withoutEffect("a share group can use any topic on which its owner has WRITE"),
         ThrottleConfigs.replicas("follower"), ThrottleConfigs.replicas("leader"),
-        ConfigKey.number("local.retention.bytes", "log.local.retention.bytes", -2, -2, MAX, "bytes",
-            "The size limit of the local segments of a partition with tiered storage.").withoutEffect(NO_TIERS),
-        ConfigKey.number("local.retention.ms", "log.local.retention.ms", -2, -2, MAX, "milliseconds",
-            "The retention time of the local segments of a partition with tiered storage.").withoutEffect(NO_TIERS),
         ConfigKey.fixed("max.decompressed.message.bytes", ConfigKey.Type.INT, "2147483639",
             "The maximum size of a record after decompression.", "Ottla limits the size of whole batches instead"),
         ConfigKey.flag("message.downconversion.enable", "log.message.downconversion.enable", true,
             "Whether Kafka 3 converts records for old consumers.").withoutEffect(ONE_FORMAT),
         ConfigKey.pattern("message.format.version", "log.message.format.version", "3.0-IV1",
             "\\d{1,2}(\\.\\d{1,2}){1,3}(-IV\\d)?", "a Kafka version such as 3.0-IV1",
-            "The record format that Kafka 3 writes.").withoutEffect(ONE_FORMAT),
-        ConfigKey.number("remote.copy.lag.bytes", "log.remote.copy.lag.bytes", -1, -1, MAX, "bytes",
-            "The amount of newer data after which a segment is copied to tiered storage.").withoutEffect(NO_TIERS),
-        ConfigKey.number("remote.copy.lag.ms", "log.remote.copy.lag.ms", 0, -1, MAX, "milliseconds",
-            "The age at which a segment is copied to tiered storage.").withoutEffect(NO_TIERS),
-        flag("remote.log.copy.disable", "Whether copying to tiered storage is suspended.").withoutEffect(NO_TIERS),
-        flag("remote.log.delete.on.disable", "Whether disabling tiered storage deletes the remote segments.")
-            .withoutEffect(NO_TIERS),
-        ConfigKey.fixed("remote.storage.enable", ConfigKey.Type.BOOLEAN, "false",
-            "Whether the topic uses tiered storage.", NO_TIERS))
+            "The record format that Kafka 3 writes.").withoutEffect(ONE_FORMAT))
         .map(key -> key.since(MetadataLevel.RELEASE_0_3)).toList();
   }
 

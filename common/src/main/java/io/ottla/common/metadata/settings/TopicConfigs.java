@@ -260,6 +260,7 @@ public final class TopicConfigs {
             "", UNCLEAN_RECOVERY_NONE, UNCLEAN_RECOVERY_LAST_KNOWN_LEADER))
         .forEach(key -> keys.put(key.name(), key));
     TopicTyping.definitions().forEach(key -> keys.put(key.name(), key));
+    RemoteConfigs.all().forEach(key -> keys.put(key.name(), key));
     CompatibilityConfigs.all().forEach(key -> keys.put(key.name(), key));
     return Collections.unmodifiableSortedMap(keys);
   }

@@ -104,6 +104,42 @@ public final class TopicSettings {
     return (int) number(TopicConfigs.MIN_INSYNC_REPLICAS);
   }
 
+  public boolean remoteStorageEnabled() {
+    return Boolean.parseBoolean(values.apply(RemoteConfigs.STORAGE_ENABLE));
+  }
+
+  /** Returns {@code remote.backup.enable}, which applies only to compacted topics that are not internal. */
+  public boolean remoteBackupEnabled() {
+    return Boolean.parseBoolean(values.apply(RemoteConfigs.BACKUP_ENABLE));
+  }
+
+  public boolean remoteCopyDisabled() {
+    return Boolean.parseBoolean(values.apply(RemoteConfigs.COPY_DISABLE));
+  }
+
+  public boolean remoteDeleteOnDisable() {
+    return Boolean.parseBoolean(values.apply(RemoteConfigs.DELETE_ON_DISABLE));
+  }
+
+  /** Returns how long a stable record may wait for its upload. The value can be {@link Long#MAX_VALUE}. */
+  public long remoteFlushMs() {
+    return number(RemoteConfigs.FLUSH_MS);
+  }
+
+  /** Returns a tiered log's size limit on the local disk, at most {@link #retentionBytes}, or -1 for no limit. */
+  public long localRetentionBytes() {
+    return localLimit(number(RemoteConfigs.LOCAL_RETENTION_BYTES), retentionBytes());
+  }
+
+  /** Returns a tiered log's retention time on the local disk, at most {@link #retentionMs}, or -1 for no limit. */
+  public long localRetentionMs() {
+    return localLimit(number(RemoteConfigs.LOCAL_RETENTION_MS), retentionMs());
+  }
+
+  private static long localLimit(long local, long whole) {
+    return local < 0 || (whole >= 0 && whole < local) ? whole : local;
+  }
+
   /** Returns whether the controller may move replicas for another reason than the loss of a broker. */
   public boolean replicaBalanceEnabled() {
     return Boolean.parseBoolean(values.apply(TopicConfigs.REPLICA_BALANCE_ENABLE));

@@ -31,6 +31,12 @@ public enum AdminCall {
       AlterTopicConfigsResponse.class),
   ALTER_REGISTRY_MODE("/cluster/v1/registry/mode", AlterRegistryModeRequest.class, AlterTopicConfigsResponse.class),
   RAISE_SCHEMA_ID("/cluster/v1/registry/next-id", RaiseSchemaIdRequest.class, AlterTopicConfigsResponse.class),
+  COMMIT_REMOTE_LOGS("/cluster/v1/remote/commit", CommitRemoteLogsRequest.class, CommitRemoteLogsResponse.class),
+  FINISH_REMOTE_DELETION("/cluster/v1/remote/deleted", FinishRemoteDeletionRequest.class,
+      AlterTopicConfigsResponse.class),
+  ADOPT_CLUSTER("/cluster/v1/remote/adopt", AdoptClusterRequest.class, AlterTopicConfigsResponse.class),
+  RESTORE_TOPIC("/cluster/v1/remote/restore", RestoreTopicRequest.class, CreateTopicResponse.class),
+  RAISE_PRODUCER_ID("/cluster/v1/producer-ids/next", RaiseProducerIdRequest.class, AlterTopicConfigsResponse.class),
   UPDATE_FEATURES("/cluster/v1/features", UpdateFeaturesRequest.class, UpdateFeaturesResponse.class);
 
   private final String path;

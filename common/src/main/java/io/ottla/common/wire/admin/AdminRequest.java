@@ -12,4 +12,4 @@ public sealed interface AdminRequest<R extends AdminResponse>
     CreateOffsetsTopicRequest, CreatePartitionsRequest, CreateTopicRequest, CreateTransactionTopicRequest,
     DecommissionBrokerRequest,
     DeleteTopicRequest, ElectLeadersRequest, EndSessionsRequest, ReassignPartitionsRequest, RegistryRequest,
-    UnregisterBrokerRequest, UpdateFeaturesRequest {}
+    RemoteRequest, UnregisterBrokerRequest, UpdateFeaturesRequest {}

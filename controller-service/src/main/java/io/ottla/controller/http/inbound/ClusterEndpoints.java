@@ -19,6 +19,7 @@ import io.ottla.common.time.MonotonicClock;
 import io.ottla.common.wire.admin.AdminCall;
 import io.ottla.common.wire.admin.AdminClients;
 import io.ottla.common.wire.admin.AdminRequest;
+import io.ottla.common.wire.admin.CommitRemoteLogsRequest;
 import io.ottla.common.wire.admin.UpdateFeaturesRequest;
 import io.ottla.common.wire.admin.UpdateFeaturesResponse.Node;
 import io.ottla.common.wire.broker.AllocateProducerIdsRequest;
@@ -76,14 +77,19 @@ final class ClusterEndpoints {
       routes.add("POST", call.path(), (in, controller) -> {
         try (HeldMemory memory =
             call == AdminCall.REGISTER_SCHEMA ? registrations.open(MemoryUse.PRODUCE) : HeldMemory.unlimited()) {
-          return administer(call, InternalExchange.body(in, MAX_BODY_BYTES, memory), controller);
+          return administer(call, InternalExchange.body(in, MAX_BODY_BYTES, memory), InternalExchange.certified(in),
+              controller);
         }
       });
     }
   }
 
-  private Object administer(AdminCall call, byte[] body, Controller controller) throws InterruptedException {
+  private Object administer(AdminCall call, byte[] body, CertifiedNode caller, Controller controller)
+      throws InterruptedException {
     AdminRequest<?> request = InternalExchange.json(body, call.request());
+    if (request instanceof CommitRemoteLogsRequest commit) {
+      caller.require(controller.identity().clusterId(), Role.BROKER, commit.brokerId());
+    }
     List<Caller> clients = InternalExchange.json(body, AdminClients.class).clients();
     AdminRequest<?> whole =
         request instanceof UpdateFeaturesRequest update ? update.with(controllers(controller)) : request;
