@@ -53,6 +53,25 @@ kafkaExternal:
   # If true, the chart allows external access without TLS or without authentication.
   insecure: false
 
+# Tiered storage. See "Tiered storage" in docs/guides/kubernetes.md.
+remoteStorage:
+  # s3://BUCKET/PREFIX. If empty, tiered storage is disabled and the values below have no effect.
+  url: ""
+  # The URL of an S3-compatible server. If empty, the brokers use Amazon's server in the region.
+  endpoint: ""
+  region: us-east-1
+  # The source of the bucket's credentials.
+  #   file  The key `credentials` of the Secret ottla-remote-storage, in AWS's format.
+  #   sdk   The AWS SDK's default chain, for example with a web identity.
+  credentials: file
+  # Annotations of the brokers' ServiceAccount, e.g. {eks.amazonaws.com/role-arn: ...}
+  serviceAccountAnnotations: {}
+  # If true, checkpoints include users and API keys, encrypted with the key `secret` of the Secret ottla-remote-storage.
+  encryptUsers: true
+  # The NetworkPolicy rules that let the brokers reach the bucket. If empty, they may connect to the endpoint's port at
+  # any address.
+  egress: []
+
 # If empty, the volumes use the cluster's default StorageClass.
 storageClass: ""
 

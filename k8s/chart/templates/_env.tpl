@@ -95,6 +95,21 @@ that --set overrides the key `num.partitions` of a values file.
 - {name: EXTRA_LISTENERS, value: "KAFKA://0.0.0.0:9092,KAFKA_HOST://127.0.0.1:19$(OTTLA_NODE_ID){{ if $external }},KAFKA_EXTERNAL://0.0.0.0:9094{{ end }}"}
 - {name: EXTRA_ADVERTISED_LISTENERS, value: "KAFKA://$(POD_NAME).broker-internal.$(POD_NAMESPACE).svc:9092{{ with $external }},KAFKA_EXTERNAL://{{ include "ottla.externalAddress" . }}{{ end }}"}
 {{- end }}
+{{- with and $broker (include "ottla.remoteStorage" $values | fromJson) }}
+- {name: OTTLA_REMOTE_STORAGE_URL, value: {{ quote .url }}}
+- {name: OTTLA_REMOTE_STORAGE_S3_REGION, value: {{ quote .region }}}
+{{- with .endpoint }}
+- {name: OTTLA_REMOTE_STORAGE_S3_ENDPOINT, value: {{ quote . }}}
+{{- end }}
+{{- if eq .credentials "file" }}
+- {name: OTTLA_REMOTE_STORAGE_S3_CREDENTIALS_FILE, value: /run/secrets/remote-storage/credentials}
+{{- else }}
+- {name: OTTLA_REMOTE_STORAGE_S3_CREDENTIALS_PROVIDER, value: sdk}
+{{- end }}
+{{- if .encryptUsers }}
+- {name: OTTLA_REMOTE_STORAGE_SECRET_FILE, value: /run/secrets/remote-storage/secret}
+{{- end }}
+{{- end }}
 {{- if $values.nodeSecrets }}
 - {name: OTTLA_BROKER_SECRET_FILE, value: /run/secrets/ottla/broker.secret}
 {{- if or $combined (not $broker) }}

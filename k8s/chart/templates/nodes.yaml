@@ -14,6 +14,7 @@
 {{- range $role := $combined | ternary (list "broker") (list "controller" "broker") }}
 {{- $broker := eq $role "broker" }}
 {{- $nodes := $broker | ternary $values.brokers $values.controllers }}
+{{- $storage := $broker | ternary (include "ottla.remoteStorage" $values | fromJson) dict }}
 ---
 # The nodes never call the Kubernetes API, so they have no permissions.
 apiVersion: v1
@@ -21,6 +22,9 @@ kind: ServiceAccount
 metadata:
   name: ottla-{{ $role }}
   labels: {{- include "ottla.labels" $role | nindent 4 }}
+  {{- with $storage.serviceAccountAnnotations }}
+  annotations: {{ include "ottla.textMap" (list .) }}
+  {{- end }}
 automountServiceAccountToken: false
 ---
 # A headless Service provides the DNS names that nodes use to reach each other. It also publishes pods that are not
@@ -95,6 +99,9 @@ spec:
       ports: [{port: 8082}]
 {{- end }}
     - ports: [{port: 53, protocol: UDP}, {port: 53, protocol: TCP}]
+{{- range $storage.egress }}
+    - {{ toJson . }}
+{{- end }}
 ---
 apiVersion: apps/v1
 kind: StatefulSet
@@ -251,6 +258,9 @@ spec:
             # k8s/rollout runs `ottla` in the pods, and the CLI authenticates with this password.
             - {name: admin, mountPath: /run/secrets/ottla-admin, readOnly: true}
             {{- end }}
+            {{- if $storage.secretKeys }}
+            - {name: remote-storage, mountPath: /run/secrets/remote-storage, readOnly: true}
+            {{- end }}
       volumes:
         - name: tmp
           emptyDir: {sizeLimit: 64Mi}
@@ -275,6 +285,16 @@ spec:
         {{- if and $broker $values.login }}
         - name: admin
           secret: {secretName: ottla-admin, defaultMode: 0440}
+        {{- end }}
+        {{- with $storage.secretKeys }}
+        - name: remote-storage
+          secret:
+            secretName: ottla-remote-storage
+            defaultMode: 0440
+            items:
+              {{- range . }}
+              - {key: {{ . }}, path: {{ . }}}
+              {{- end }}
         {{- end }}
   volumeClaimTemplates:
     - metadata:

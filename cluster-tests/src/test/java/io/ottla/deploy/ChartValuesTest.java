@@ -6,10 +6,15 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import com.fasterxml.jackson.databind.JsonNode;
 import io.fabric8.kubernetes.api.model.ConfigMap;
 import io.fabric8.kubernetes.api.model.EnvVar;
+import io.fabric8.kubernetes.api.model.KeyToPath;
 import io.fabric8.kubernetes.api.model.LocalObjectReference;
 import io.fabric8.kubernetes.api.model.PodTemplateSpec;
 import io.fabric8.kubernetes.api.model.Quantity;
+import io.fabric8.kubernetes.api.model.ServiceAccount;
 import io.fabric8.kubernetes.api.model.Toleration;
+import io.fabric8.kubernetes.api.model.networking.v1.NetworkPolicy;
+import io.fabric8.kubernetes.api.model.networking.v1.NetworkPolicyEgressRule;
+import io.ottla.common.config.NodeSettings;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -72,6 +77,50 @@ class ChartValuesTest {
     assertThat(rendering.container("broker").getEnv()).extracting(EnvVar::getName).doesNotHaveDuplicates();
     assertThat(rendering.container("broker").getImage()).isEqualTo("ottla:20261226");
     assertThat(rendering.container("broker").getResources().getRequests()).containsEntry("cpu", new Quantity("2"));
+  }
+
+  private static List<NetworkPolicyEgressRule> egress(Rendering rendering, String role) {
+    return rendering.all(NetworkPolicy.class).stream().filter(one -> one.getMetadata().getName().equals(role))
+        .findFirst().orElseThrow().getSpec().getEgress();
+  }
+
+  @ParameterizedTest
+  @CsvSource({"'',443", "http://store,80", "https://store:9000/,9000"})
+  void onlyBrokersGetTheBucketItsSecretAndItsPort(String endpoint, int port) throws IOException {
+    Rendering rendering = render("remoteStorage: {url: s3://logs/a, endpoint: '" + endpoint + "'}");
+
+    Map<String, String> variables = rendering.variables("broker");
+    assertThat(variables).containsEntry("OTTLA_REMOTE_STORAGE_URL", "s3://logs/a");
+    assertThat(NodeSettings.variables(variables)).containsKeys("REMOTE_STORAGE_S3_CREDENTIALS_FILE",
+        "REMOTE_STORAGE_SECRET_FILE");
+    assertThat(rendering.container("broker").getVolumeMounts().getLast().getMountPath() + "/credentials")
+        .isEqualTo(variables.get("OTTLA_REMOTE_STORAGE_S3_CREDENTIALS_FILE"));
+    assertThat(rendering.set("broker").getSpec().getTemplate().getSpec().getVolumes().getLast().getSecret().getItems())
+        .extracting(KeyToPath::getPath).containsExactly("credentials", "secret");
+    assertThat(egress(rendering, "broker").getLast().getPorts().getFirst().getPort().getIntVal()).isEqualTo(port);
+    Rendering plain = render("{}");
+    assertThat(rendering.set("controller")).isEqualTo(plain.set("controller"));
+    assertThat(egress(rendering, "controller")).isEqualTo(egress(plain, "controller"));
+  }
+
+  @Test
+  void aWebIdentityNeedsNoSecret() throws IOException {
+    Rendering rendering = render("""
+        remoteStorage:
+          url: s3://logs
+          credentials: sdk
+          encryptUsers: false
+          serviceAccountAnnotations: {example.com/role: logs}
+          egress: [{ports: [{port: 8443}]}]
+        """);
+
+    assertThat(rendering.variables("broker")).containsEntry("OTTLA_REMOTE_STORAGE_S3_CREDENTIALS_PROVIDER", "sdk")
+        .doesNotContainKeys("OTTLA_REMOTE_STORAGE_S3_CREDENTIALS_FILE", "OTTLA_REMOTE_STORAGE_SECRET_FILE");
+    assertThat(rendering.set("broker").getSpec().getTemplate().getSpec().getVolumes()).hasSize(1);
+    assertThat(rendering.all(ServiceAccount.class))
+        .filteredOn(one -> one.getMetadata().getAnnotations().containsKey("example.com/role"))
+        .extracting(one -> one.getMetadata().getName()).containsExactly("ottla-broker");
+    assertThat(egress(rendering, "broker").getLast().getPorts().getFirst().getPort().getIntVal()).isEqualTo(8443);
   }
 
   @Test

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
+import io.ottla.common.config.Setting;
 import java.io.IOException;
 import java.io.Reader;
 import java.nio.file.Files;
@@ -19,7 +20,11 @@ class ComposeFileTest {
 
   /** The file with its anchors and merges resolved. */
   private static JsonNode compose() throws IOException {
-    try (Reader file = Files.newBufferedReader(ROOT.resolve("docker-compose.yml"))) {
+    return read("docker-compose.yml");
+  }
+
+  private static JsonNode read(String name) throws IOException {
+    try (Reader file = Files.newBufferedReader(ROOT.resolve(name))) {
       return new ObjectMapper().valueToTree(new Yaml().<Object>load(file));
     }
   }
@@ -46,6 +51,17 @@ class ComposeFileTest {
     assertThat(services().stream().map(service -> variable(service, "OTTLA_NODE_ID"))).hasSize(6)
         .doesNotHaveDuplicates()
         .doesNotContain("");
+  }
+
+  @Test
+  void tieredStorageGivesEveryBrokerTheSameKnownSettings() throws IOException {
+    JsonNode added = read("docker/compose.tiered-storage.yml").path("services");
+
+    assertThat(added.fieldNames()).toIterable().containsExactlyElementsOf(services().stream()
+        .filter(service -> !isController(service)).map(service -> service.path("hostname").asText()).toList());
+    assertThat(added).containsOnly(added.path("broker-1"));
+    assertThat(added.at("/broker-1/environment").fieldNames()).toIterable().contains("OTTLA_REMOTE_STORAGE_URL")
+        .isSubsetOf(Setting.all().stream().map(Setting::environmentName).toList());
   }
 
   @Test
