@@ -23,6 +23,7 @@ import io.ottla.broker.log.LogConfig;
 import io.ottla.broker.maintenance.CleanerStats;
 import io.ottla.broker.partition.DirectPartition;
 import io.ottla.broker.partition.Leadership;
+import io.ottla.broker.partition.LocalReplica;
 import io.ottla.broker.partition.OverdueTransaction;
 import io.ottla.broker.partition.PartitionService;
 import io.ottla.broker.partition.RetentionHolds;
@@ -44,6 +45,7 @@ import io.ottla.common.wire.LeaderAddress;
 import io.ottla.common.wire.QuorumMessages.QuorumStatusResponse;
 import io.ottla.common.wire.replica.ForwardedMessages.ForwardReadRequest;
 import java.io.IOException;
+import java.util.Collection;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.atomic.AtomicBoolean;
@@ -311,6 +313,12 @@ public final class BrokerNode implements AutoCloseable {
   public @Nullable DirectPartition partition(TopicIdPartition id) {
     ReplicaManager manager = services.replicas();
     return manager == null ? null : manager.direct(id);
+  }
+
+  /** Returns this broker's replicas, or none before the broker has started. */
+  public Collection<LocalReplica> hostedReplicas() {
+    ReplicaManager manager = services.replicas();
+    return manager == null ? List.of() : manager.hosted();
   }
 
   /** See {@link ReplicaManager#transactionsOlderThan}. Returns none before the broker has started. */

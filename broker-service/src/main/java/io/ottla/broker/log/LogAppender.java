@@ -148,7 +148,7 @@ public final class LogAppender implements ReplicaLog.Appender {
   }
 
   private boolean knowsProducers() {
-    return !producers.isEmpty() || guards.hasSessions();
+    return !producers.isEmpty() || guards.outlivesRecords();
   }
 
   /** Writes validated batches with assigned offsets, rolls segments as needed, and publishes all of them atomically. */

@@ -77,6 +77,13 @@ public record LogConfig(int segmentBytes, int indexIntervalBytes, AppendLimits l
         compaction, segmentJitterMs, flushPolicy, newLimits, budget);
   }
 
+  /** Returns these settings for a tiered log with the given limits for the local disk. */
+  public LogConfig tiered(long localMaxAgeMs, long localMaxBytes) {
+    return new LogConfig(segmentBytes, indexIntervalBytes, limits, segmentMs, segmentIndexBytes,
+        retention.withLocal(localMaxAgeMs, localMaxBytes), compression, compaction, segmentJitterMs, flushPolicy,
+        guardLimits, budget);
+  }
+
   /**
    * Converts produced batches to the form in which they are stored: records without a timestamp get the leader's time,
    * and the batches are compressed with the topic's codec. This is expensive, so callers do it before the serialized

@@ -98,7 +98,7 @@ public final class LogProducers implements ReplicaLog.Producers {
   public ByteBuffer page(ProducerCursor cursor, long highWatermark, int maxBytes) {
     segments.checkUsable();
     if (cursor.isAtSessions()) {
-      return SessionPage.of(guards.state(), cursor.sinceOffset(), cursor.startOffset(), maxBytes).encode();
+      return guards.page(cursor.sinceOffset(), cursor.startOffset(), maxBytes).encode();
     }
     try {
       return producers.page(cursor, highWatermark, maxBytes);
@@ -128,6 +128,11 @@ public final class LogProducers implements ReplicaLog.Producers {
     } catch (IOException e) {
       throw segments.failed("cannot store the leader's producer state", e);
     }
+  }
+
+  @Override
+  public boolean hasLostKeys() {
+    return guards.state().hasLostKeys();
   }
 
   @Override

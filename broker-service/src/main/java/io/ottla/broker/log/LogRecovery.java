@@ -346,7 +346,7 @@ final class LogRecovery {
         ProducerTracker.recover(directory, view, epochs, config.budget().producers(), cleaned.removalHorizon());
     try {
       GuardTracker guards = new GuardTracker(directory, epochs, config.budget().guards());
-      guards.recover(view);
+      guards.recover(view, config.guardLimits(), config.retention().isTiered());
       return new PartitionLog(new LogSegments(directory, view, config, journal), epochs, producers, guards,
           recoveryPoint, cleaned, margin);
     } catch (IOException | RuntimeException e) {

@@ -17,7 +17,8 @@ import java.util.UUID;
  * The log of one replica: batches at contiguous offsets from {@link #logStartOffset} up to {@link #logEndOffset} (LEO),
  * of which those below {@link #durableOffset} are flushed. This class has the log's offsets, leader epochs and
  * lifecycle. Its parts do the other jobs: {@link #appender}, {@link #reader}, {@link #producers}, {@link #truncation}
- * and {@link #deletion}. The following rules apply to all of them.
+ * and {@link #deletion}. A tiered partition has earlier records in the bucket, of which this class knows nothing. The
+ * following rules apply to all parts.
  *
  * <p>The caller serializes all changes (appends, {@link #startEpoch}, truncations, {@link #close}) of one
  * log. Reads, queries and {@link #flush} may run at any time on any thread; readers see an append only when it is
@@ -132,7 +133,7 @@ public final class PartitionLog implements ReplicaLog, AutoCloseable {
   /** Replaces the settings for subsequent appends. */
   public void updateConfig(LogConfig newConfig) {
     segments.updateConfig(newConfig);
-    guards.state().configure(newConfig.guardLimits());
+    guards.configure(newConfig.guardLimits(), newConfig.retention().isTiered(), logStartOffset());
   }
 
   /** Returns the idempotency keys and producer sessions at the log end offset. */

@@ -104,6 +104,11 @@ public interface ReplicaLog {
      * Like {@link Truncation#resetTo}, and replaces the producer state with the staged pages in the same atomic step.
      */
     void resetWithStagedProducers(long offset);
+
+    /** Returns whether this tiered log may have lost idempotency keys of the records below its start offset. */
+    default boolean hasLostKeys() {
+      return false;
+    }
   }
 
   /** Removes the newest records of the log, or all of them. */

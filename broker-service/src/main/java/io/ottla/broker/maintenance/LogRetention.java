@@ -1,6 +1,7 @@
 package io.ottla.broker.maintenance;
 
 import io.ottla.broker.lifecycle.BrokerClock;
+import io.ottla.broker.log.PartitionLog;
 import io.ottla.broker.log.cleaner.Hold;
 import io.ottla.broker.log.cleaner.RetentionPlan;
 import io.ottla.broker.partition.LocalReplica;
@@ -19,7 +20,9 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Enforces time-based and size-based retention on the logs that this broker leads. Followers adopt the leader's log
- * start offset afterwards. A check is cheap when there is nothing to delete. Each instance runs on one platform thread.
+ * start offset afterwards. Of a tiered partition, each replica deletes only the local records that are in the bucket or
+ * below the committed start. A check is cheap when there is nothing to delete. Each instance runs on one platform
+ * thread.
  */
 public final class LogRetention implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(LogRetention.class);
@@ -52,7 +55,8 @@ public final class LogRetention implements AutoCloseable {
     long nowMs = clock.now().earliestMs();
     List<LocalReplica> all = List.copyOf(replicas.get());
     Set<TopicIdPartition> expired = all.stream()
-        .filter(replica -> replica.serves() && replica.leads() && RetentionPlan.mayHaveExpired(replica.log(), nowMs))
+        .filter(replica -> replica.leads() && replica.remote() == null
+            && RetentionPlan.mayHaveExpired(replica.log(), nowMs))
         .map(LocalReplica::id).collect(Collectors.toSet());
     Function<TopicIdPartition, Hold> current = holds.query(expired);
     held.removeIf(replica -> !expired.contains(replica.id()) || !replica.serves());
@@ -74,7 +78,9 @@ public final class LogRetention implements AutoCloseable {
   private void retain(LocalReplica replica, @Nullable Supplier<Hold> hold) {
     if (replica.serves()) {
       replica.maintain("retention", () -> {
-        if (replica.leads() && !holds.holdsEverything()) {
+        if (replica.remote() != null) {
+          retainLocally(replica);
+        } else if (replica.leads() && !holds.holdsEverything()) {
           Hold applied = hold == null ? Hold.ALL : hold.get();
           RetentionPlan plan =
               RetentionPlan.of(replica.log(), replica.highWatermark(), clock.now().earliestMs(), applied);
@@ -102,9 +108,35 @@ public final class LogRetention implements AutoCloseable {
     }
   }
 
+  private void retainLocally(LocalReplica replica) {
+    PartitionLog log = replica.log();
+    if (holds.holdsEverything()) {
+      return;
+    }
+    log.guards().startAt(replica.logStart());
+    if (log.logStartOffset() >= replica.uploadedEnd()) {
+      return;
+    }
+    RetentionPlan plan = RetentionPlan.ofLocal(log, replica.deletableEnd(), clock.now().earliestMs());
+    if (Math.max(plan.startOffset(), replica.logStart()) <= log.logStartOffset()) {
+      return;
+    }
+    replica.changeLog(_ -> {
+      long before = log.logStartOffset();
+      long limit = replica.deletableEnd();
+      log.deletion().raiseLogStart(Math.min(replica.logStart(), limit), limit);
+      long start = plan.apply(log, limit);
+      if (start > before) {
+        LOG.info("event=local_retention partition={} topic={} localStart={} was={}", replica.id(), replica.topic(),
+            start, before);
+      }
+      return start > before;
+    });
+  }
+
   private static void apply(LocalReplica replica, RetentionPlan plan) {
     replica.changeLog(highWatermark -> {
-      if (!replica.leads()) {
+      if (!replica.leads() || replica.remote() != null) {
         return false;
       }
       long before = replica.log().logStartOffset();

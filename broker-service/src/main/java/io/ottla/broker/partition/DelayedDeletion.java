@@ -5,13 +5,15 @@ import io.ottla.common.error.OttlaException;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 
-/** A deletion of records that the leader has applied, and that waits for the followers, as in KIP-107. */
+/** A deletion of records that waits for the followers, as in KIP-107. */
 final class DelayedDeletion extends DelayedOperation<Optional<OttlaException>> {
   private final long logStartOffset;
+  private final boolean tiered;
 
-  DelayedDeletion(Purgatory purgatory, long logStartOffset) {
+  DelayedDeletion(Purgatory purgatory, long logStartOffset, boolean tiered) {
     super(purgatory);
     this.logStartOffset = logStartOffset;
+    this.tiered = tiered;
   }
 
   long logStartOffset() {
@@ -33,7 +35,14 @@ final class DelayedDeletion extends DelayedOperation<Optional<OttlaException>> {
   }
 
   void fail(ErrorCode code, String cause) {
-    complete(Optional.of(code.exception("The leader has deleted the records before offset " + logStartOffset + ", but "
-        + cause + ". The records may return after a leader change. Retry the request.")));
+    fail(code.exception(tiered
+        ? "The records before offset " + logStartOffset + " may have been deleted, but " + cause
+            + ". Retry the request."
+        : "The leader has deleted the records before offset " + logStartOffset + ", but " + cause
+            + ". The records may return after a leader change. Retry the request."));
+  }
+
+  void fail(OttlaException failure) {
+    complete(Optional.of(failure));
   }
 }

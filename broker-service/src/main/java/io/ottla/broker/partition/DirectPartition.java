@@ -241,7 +241,7 @@ public final class DirectPartition {
       DelayedProduce produce = switch (io().request(() -> leader.append(-1, write))) {
         case AppendDecision.Rejected(ErrorCode code, String message) -> throw new OttlaException(code, message);
         case AppendDecision.Appended(long base, long end, int epoch) ->
-            new DelayedProduce(context.purgatory(), new AppendOutcome.Ok(base, epoch, log.logStartOffset()), end, -1);
+            new DelayedProduce(context.purgatory(), new AppendOutcome.Ok(base, epoch, replica.logStart()), end, -1);
         case AppendDecision.Duplicate _ -> throw new IllegalStateException("a marker has no sequence to duplicate");
       };
       replica.waiters().add(produce);

@@ -3,12 +3,12 @@ package io.ottla.broker.partition;
 import io.ottla.broker.log.LogClosedException;
 import io.ottla.broker.log.LogFailedException;
 import io.ottla.broker.log.PartitionLog;
-import io.ottla.broker.replica.LeaderResponse;
 import io.ottla.broker.replica.FollowerReplica;
 import io.ottla.broker.replica.FollowerStep;
-import io.ottla.broker.replica.IsrProposalResult;
 import io.ottla.broker.replica.IsrProposal;
+import io.ottla.broker.replica.IsrProposalResult;
 import io.ottla.broker.replica.LeaderReplica;
+import io.ottla.broker.replica.LeaderResponse;
 import io.ottla.broker.replica.PartitionReplica;
 import io.ottla.broker.replica.PartitionView;
 import io.ottla.broker.replica.ReplicaInvariantException;
@@ -17,6 +17,7 @@ import io.ottla.broker.replica.Transition;
 import io.ottla.common.error.ErrorCode;
 import io.ottla.common.error.OttlaException;
 import io.ottla.common.id.TopicIdPartition;
+import io.ottla.common.metadata.remote.RemoteLog;
 import java.util.function.Consumer;
 import java.util.function.LongPredicate;
 import java.util.function.Supplier;
@@ -49,6 +50,8 @@ public final class LocalReplica {
   private volatile boolean closed;
   private volatile boolean offline;
   private volatile boolean wasInSync;
+  /** The metadata of the current role, or null before the first role. Written under the lock. */
+  private volatile @Nullable PartitionView applied;
   private volatile boolean hasLeader;
   /**
    * The highest leader epoch seen. Written under the lock before {@link #serves} is checked, so that {@link #goOffline}
@@ -128,7 +131,15 @@ public final class LocalReplica {
     LeaderReplica before = core.leader();
     boolean led = before != null;
     int isrBefore = before == null ? 0 : before.view().state().isr().size();
+    long endBefore = log.logEndOffset();
     Transition transition = core.apply(view, context.clock().millis());
+    if (transition != Transition.IGNORED) {
+      applied = view;
+    }
+    if (log.logEndOffset() != endBefore) {
+      LOG.warn("event=log_reset_to_remote_end partition={} topic={} leo={} was={}", id, topic, log.logEndOffset(),
+          endBefore);
+    }
     settle();
     if (transition == Transition.UPDATED && led && view.state().isr().size() != isrBefore) {
       context.observer().isrChanged(isrBefore, view.state().isr().size());
@@ -370,15 +381,54 @@ public final class LocalReplica {
 
   // ---- status
 
-  /** A consistent snapshot of this replica. The role is LEADER, FOLLOWER or OFFLINE. */
+  /**
+   * A consistent snapshot of this replica.
+   *
+   * @param role LEADER, FOLLOWER or OFFLINE
+   * @param logStartOffset see {@link #logStart}
+   */
   public record Snapshot(String role, int leaderEpoch, long logStartOffset, long highWatermark, long durableOffset,
       long logEndOffset) {}
+
+  /** Returns the log start offset that clients see, which is below the local start if the bucket has records. */
+  public long logStart() {
+    long localStart = log.logStartOffset(); // read first: it advances only after the metadata that allows that
+    PartitionView view = applied;
+    return view == null ? localStart : view.logStart(localStart);
+  }
+
+  /** Returns the committed state of the partition's log in the bucket, or null if it is not tiered. Takes no lock. */
+  public @Nullable RemoteLog remote() {
+    PartitionView view = applied;
+    return view == null ? null : view.remote();
+  }
+
+  /** See {@link PartitionView#uploadedEnd}. Takes no lock. */
+  public long uploadedEnd() {
+    PartitionView view = applied;
+    return view == null ? 0 : view.uploadedEnd();
+  }
+
+  /** See {@link PartitionReplica#deletableEnd}. */
+  public long deletableEnd() {
+    return lock.call(core::deletableEnd);
+  }
+
+  /** Returns a consistent snapshot of the leader's offsets, or null if this replica is not the leader. */
+  public @Nullable LeaderOffsets leaderOffsets() {
+    return lock.<@Nullable LeaderOffsets>call(() -> {
+      LeaderReplica leader = currentLeader();
+      return leader == null ? null
+          : new LeaderOffsets(leader.leaderEpoch(), log.logStartOffset(), core.highWatermark(),
+              readableEnd(Isolation.READ_COMMITTED));
+    });
+  }
 
   public Snapshot snapshot() {
     return lock.call(() -> {
       ReplicaRole role = core.role();
       String name = leader() != null ? "LEADER" : follower() != null ? "FOLLOWER" : "OFFLINE";
-      return new Snapshot(name, role == null ? NO_EPOCH : role.leaderEpoch(), log.logStartOffset(),
+      return new Snapshot(name, role == null ? NO_EPOCH : role.leaderEpoch(), logStart(),
           core.highWatermark(), log.durableOffset(), log.logEndOffset());
     });
   }
@@ -510,7 +560,9 @@ public final class LocalReplica {
   void settle() {
     idle = false;
     dir.offsetsMoved();
-    waiters.settle(log.logStartOffset(), log.logEndOffset(), readableEnd(Isolation.READ_COMMITTED));
+    LeaderReplica leader = core.leader();
+    waiters.settle(leader == null ? log.logStartOffset() : leader.sharedStart(), log.logEndOffset(),
+        readableEnd(Isolation.READ_COMMITTED));
   }
 
   /** Returns the offset below which a consumer with this isolation level may read. */

@@ -162,13 +162,13 @@ public final class Partition {
       case AppendDecision.Appended(long base, long end, int epoch) -> {
         context.observer().appended(replica.topic(), end - base, sent.remaining());
         yield new DelayedProduce(context.purgatory(),
-            new AppendOutcome.Ok(base, epoch, log.logStartOffset(), AssignedTimestamp.ofAppend(sent, batch, nowMs)),
+            new AppendOutcome.Ok(base, epoch, replica.logStart(), AssignedTimestamp.ofAppend(sent, batch, nowMs)),
             end, acks);
       }
       case AppendDecision.Duplicate(long base, long end, int epoch) -> {
         context.duplicates().increment();
         yield new DelayedProduce(context.purgatory(),
-            new AppendOutcome.Ok(base, epoch, log.logStartOffset(), timeOfOriginal(sent, base)), end, acks);
+            new AppendOutcome.Ok(base, epoch, replica.logStart(), timeOfOriginal(sent, base)), end, acks);
       }
     };
     replica.waiters().add(produce);
@@ -260,45 +260,7 @@ public final class Partition {
    *     fails
    */
   public CompletableFuture<Long> deleteRecords(long wanted, long timeoutMs) {
-    if (!context.purgatory().admit()) {
-      throw new OttlaException(ErrorCode.BUSY, "too many requests are waiting on this broker");
-    }
-    DelayedDeletion deletion;
-    try {
-      deletion = replica.lock().forClient(() -> deleteLocked(wanted));
-    } catch (RuntimeException e) {
-      context.purgatory().release();
-      throw e;
-    }
-    if (!deletion.isCompleted()) {
-      deletion.expireAfter(timeoutMs, () -> {
-        deletion.fail(ErrorCode.REQUEST_TIMED_OUT, "not every replica that could become the leader has confirmed that");
-        replica.lock().runOrDefer(() -> replica.waiters().remove(deletion));
-      });
-    }
-    return deletion.confirmed();
-  }
-
-  private DelayedDeletion deleteLocked(long wanted) {
-    long end = committed().end();
-    long offset = wanted == ForwardReadRequest.LATEST ? end : wanted;
-    if (offset < 0 || offset > end) {
-      throw new OttlaException(ErrorCode.OFFSET_OUT_OF_RANGE,
-          "offset " + offset + " is not between 0 and the high watermark " + end);
-    }
-    try {
-      long start = log.deletion().raiseLogStart(offset, end);
-      LOG.info("event=records_deleted partition={} topic={} asked={} logStart={}", id, replica.topic(), offset, start);
-      DelayedDeletion deletion = new DelayedDeletion(context.purgatory(), start);
-      replica.waiters().add(deletion);
-      replica.settle();
-      return deletion;
-    } catch (LogFailedException e) {
-      replica.failed(e);
-      throw new OttlaException(ErrorCode.STORAGE_ERROR, "the log failed");
-    } catch (LogClosedException e) {
-      throw new OttlaException(ErrorCode.INDETERMINATE, "the partition was closed during the deletion");
-    }
+    return new RecordDeletion(replica, wanted).run(() -> committed().end(), timeoutMs);
   }
 
   // ---- followers of this leader
@@ -342,7 +304,7 @@ public final class Partition {
               yield fetchOutsideIsr(leader, position, fetch);
             }
           }
-          yield log.logEndOffset() > from ? fetched(leader, requested, null, null) : delay(fetch);
+          yield log.logEndOffset() > from ? fetched(leader, requested, null, null) : delay(leader, fetch);
         }
       };
     });
@@ -361,15 +323,15 @@ public final class Partition {
       replica.waiters().add(fetch);
       return null;
     }
-    return log.logEndOffset() > from ? fetched(leader, fetch.requested(), null, null) : delay(fetch);
+    return log.logEndOffset() > from ? fetched(leader, fetch.requested(), null, null) : delay(leader, fetch);
   }
 
-  private @Nullable FetchedPartition delay(DelayedFetch fetch) {
+  private @Nullable FetchedPartition delay(LeaderReplica leader, DelayedFetch fetch) {
     replica.waiters().add(fetch);
     FetchRequest.Partition requested = fetch.requested();
     if (replica.highWatermark() > requested.knownHighWatermark()) {
       fetch.onCommit();
-    } else if (log.logStartOffset() > requested.logStartOffset()
+    } else if (leader.sharedStart() > requested.logStartOffset()
         || requested.lacksRemovalHorizon(log.deletion().removalHorizon())) {
       fetch.wakeSoon();
     }

@@ -21,8 +21,18 @@ import io.ottla.broker.replica.port.BrokerStates;
  * @param duplicates counts the duplicate batches of idempotent producers, which are acknowledged with the offsets of
  *     the originals
  * @param observer receives partition events for metrics
+ * @param startCommits commits the new start of a tiered log
  */
 public record PartitionContext(BrokerClock clock, BrokerSession session, BrokerStates brokers, boolean flushBeforeAck,
     Purgatory purgatory, Consumer<LocalReplica> flusher, BiConsumer<LocalReplica, IsrProposal> isr,
     BiConsumer<LocalReplica, LogFailedException> logFailures, Consumer<Throwable> fatal, LongAdder duplicates,
-    PartitionObserver observer) {}
+    PartitionObserver observer, LogStartCommits startCommits) {
+  /** Creates the context of a broker that cannot delete the records of tiered partitions. */
+  public PartitionContext(BrokerClock clock, BrokerSession session, BrokerStates brokers, boolean flushBeforeAck,
+      Purgatory purgatory, Consumer<LocalReplica> flusher, BiConsumer<LocalReplica, IsrProposal> isr,
+      BiConsumer<LocalReplica, LogFailedException> logFailures, Consumer<Throwable> fatal, LongAdder duplicates,
+      PartitionObserver observer) {
+    this(clock, session, brokers, flushBeforeAck, purgatory, flusher, isr, logFailures, fatal, duplicates, observer,
+        LogStartCommits.NONE);
+  }
+}

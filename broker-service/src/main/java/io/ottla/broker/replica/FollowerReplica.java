@@ -19,6 +19,9 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>Before the follower resets its log to an offset above 0, it copies the leader's producer state for the earlier
  * offsets. Its log is unchanged until then, so it can be elected at any time if it is in the ISR.
+ *
+ * <p>The follower of a tiered partition resets its log to the remote end, as in KIP-1023, so that it copies only the
+ * records that are not in the bucket.
  */
 public non-sealed class FollowerReplica implements ReplicaRole {
   /** After this many passes, a transfer starts again, which limits its staged files. */
@@ -33,6 +36,7 @@ public non-sealed class FollowerReplica implements ReplicaRole {
   /** The removal horizon in the leader's last response. */
   private long leaderHorizon;
   private @Nullable Transfer transfer;
+  private boolean matchesLeader;
 
   /**
    * A reset that waits for the leader's producer state.
@@ -49,6 +53,11 @@ public non-sealed class FollowerReplica implements ReplicaRole {
     this.alarms = context.alarms();
     this.copy = context.copy();
     this.view = view;
+    // Only a replica that has reported no progress to this leader can be sure that it is not about to join the ISR.
+    if (log.producers().hasLostKeys() && view.uploadedEnd() > 0 && !view.isr().contains(context.brokerId())
+        && !view.state().elr().contains(context.brokerId())) {
+      transfer = new Transfer(ProducerCursor.first(view.uploadedEnd()), 1, 0, FollowerStep.TRUNCATED);
+    }
   }
 
   /**
@@ -78,6 +87,11 @@ public non-sealed class FollowerReplica implements ReplicaRole {
 
   void update(PartitionView newer) {
     view = newer;
+  }
+
+  /** Returns whether this leader has confirmed that the log is a prefix of its own. */
+  boolean matchesLeader() {
+    return matchesLeader;
   }
 
   public Position position() {
@@ -118,6 +132,10 @@ public non-sealed class FollowerReplica implements ReplicaRole {
     if (missedRemovals(response.removalHorizon())) {
       return reset(Math.max(response.logStartOffset(), log.logStartOffset()), response, FollowerStep.RESET);
     }
+    matchesLeader = true;
+    if (skipsUploadedRecords()) {
+      return reset(response.logStartOffset(), response, FollowerStep.TRUNCATED);
+    }
     followHorizon(response.removalHorizon());
     boolean records = response.batches().hasRemaining();
     if (records) {
@@ -136,8 +154,14 @@ public non-sealed class FollowerReplica implements ReplicaRole {
     return log.logEndOffset() > 0 && Math.max(log.logEndOffset(), log.deletion().removalHorizon()) < horizon;
   }
 
+  /** Returns whether this log lacks more uploaded records than it has, in which case it is not worth keeping. */
+  boolean skipsUploadedRecords() {
+    return view.uploadedEnd() - log.logEndOffset() > log.logEndOffset() - log.logStartOffset();
+  }
+
   /** Empties the log and returns {@code step}, or starts the transfer that must precede the reset. */
-  private FollowerStep reset(long start, LeaderResponse response, FollowerStep step) {
+  private FollowerStep reset(long lowestStart, LeaderResponse response, FollowerStep step) {
+    long start = Math.max(lowestStart, view.uploadedEnd());
     if (start > 0 && response.transfersProducers()) {
       transfer = new Transfer(ProducerCursor.first(start), 1, response.removalHorizon(), step);
       return FollowerStep.COPYING_PRODUCERS;
@@ -182,7 +206,8 @@ public non-sealed class FollowerReplica implements ReplicaRole {
 
   /** Deletes records that the reset would delete, because they may fill the disk that the transfer needs. */
   private void freeDiskSpace(Transfer current, LeaderResponse response) {
-    boolean lacksCommitted = current.step() == FollowerStep.RESET || log.logEndOffset() < response.logStartOffset();
+    boolean lacksCommitted = current.step() == FollowerStep.RESET
+        || log.logEndOffset() < Math.max(response.logStartOffset(), view.uploadedEnd());
     if (lacksCommitted) { // not in the ISR; the log becomes that of a new replica
       log.truncation().resetTo(0);
       afterReset(0, response.removalHorizon());
@@ -219,7 +244,7 @@ public non-sealed class FollowerReplica implements ReplicaRole {
       log.appender().appendAsFollower(response.batches(), leaderEpoch());
     } catch (OttlaException e) {
       if (e.code() == ErrorCode.STORAGE_FULL) {
-        followOffsets(response); // a follower frees disk space only by following its leader's log start
+        followOffsets(response); // unless it is tiered, a follower frees disk space only by following its leader
       }
       throw e;
     }
@@ -230,7 +255,8 @@ public non-sealed class FollowerReplica implements ReplicaRole {
     log.onCommitted(highWatermark.value());
     // The leader's log start offset may exceed this replica's high watermark. Later responses then raise the log start
     // further.
-    log.deletion().raiseLogStart(Math.min(response.logStartOffset(), highWatermark.value()), highWatermark.value());
+    log.deletion().raiseLogStart(Math.min(view.sharedStart(response.logStartOffset()), highWatermark.value()),
+        highWatermark.value());
   }
 
   /**

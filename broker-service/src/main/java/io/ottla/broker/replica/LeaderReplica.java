@@ -84,7 +84,7 @@ public non-sealed class LeaderReplica implements ReplicaRole {
    * leader replicas. No such election brings back a record below it. A follower that has not fetched counts as 0.
    */
   public long lowWatermark() {
-    long lowest = context.log().logStartOffset();
+    long lowest = sharedStart();
     for (Collection<Integer> replicas : List.of(isr.maximal(), view.state().elr())) {
       for (int replica : replicas) {
         if (replica != context.brokerId()) {
@@ -94,6 +94,11 @@ public non-sealed class LeaderReplica implements ReplicaRole {
       }
     }
     return lowest;
+  }
+
+  /** Returns the log start offset that the followers must adopt. See {@link PartitionView#sharedStart}. */
+  public long sharedStart() {
+    return view.sharedStart(context.log().logStartOffset());
   }
 
   /** Returns the committed ISR plus any replicas that a pending proposal may have added. */
@@ -368,7 +373,7 @@ public non-sealed class LeaderReplica implements ReplicaRole {
     FollowerProgress progress = followers.get(replica);
     return progress != null && replicationOffset(progress) >= context.highWatermark().value()
         && replicationOffset(progress) >= leaderEpochStart
-        && progress.logStartOffset() >= context.log().logStartOffset() && brokers.active(replica)
+        && progress.logStartOffset() >= sharedStart() && brokers.active(replica)
         && brokers.brokerEpoch(replica) == progress.brokerEpoch();
   }
 

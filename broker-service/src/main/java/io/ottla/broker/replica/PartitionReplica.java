@@ -1,9 +1,11 @@
 package io.ottla.broker.replica;
 
 import io.ottla.broker.log.ReplicaLog;
+import io.ottla.broker.log.epoch.EpochEnd;
 import io.ottla.broker.replica.ReplicaContext.HighWatermark;
 import io.ottla.broker.replica.ReplicaRole.IdleReplica;
 import io.ottla.broker.replica.port.ReplicaAlarms;
+import io.ottla.common.metadata.remote.RemoteLog;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -26,6 +28,15 @@ public final class PartitionReplica {
     LeaderReplica leader(ReplicaContext context, PartitionView view, long nowMs);
 
     FollowerReplica follower(ReplicaContext context, PartitionView view);
+
+    /** Returns whether a log that reaches the remote end has another record than the bucket before that offset. */
+    default boolean contradicts(ReplicaLog log, RemoteLog remote) {
+      if (remote.isEmpty() || remote.lastEpoch() < 0 || log.logStartOffset() >= remote.endOffset()) {
+        return false;
+      }
+      EpochEnd local = log.endOffsetForEpoch(remote.lastEpoch());
+      return local.epoch() != remote.lastEpoch() || local.endOffset() < remote.endOffset();
+    }
   }
 
   private static final Roles PRODUCTION = new Roles() {
@@ -107,6 +118,7 @@ public final class PartitionReplica {
   private Transition begin(PartitionView view, long nowMs) {
     context.copy().onMetadata(view, context.brokerId());
     if (view.leader() == context.brokerId()) {
+      continueRemoteLog(view);
       // Record the epoch before serving any request, because followers need its start offset.
       context.log().startEpoch(view.leaderEpoch());
       role = roles.leader(context, view, nowMs);
@@ -118,6 +130,35 @@ public final class PartitionReplica {
     }
     role = roles.follower(context, view);
     return Transition.BECAME_FOLLOWER;
+  }
+
+  /**
+   * Makes a new leader's log a continuation of the remote log, so that no uploaded offset is used twice. Only an unclean
+   * election or a restore can make a reset necessary.
+   */
+  private void continueRemoteLog(PartitionView view) {
+    RemoteLog remote = view.remote();
+    if (remote == null) {
+      return;
+    }
+    if (context.log().logEndOffset() < remote.endOffset()
+        || (view.remoteVerified() && roles.contradicts(context.log(), remote))) {
+      context.log().truncation().resetTo(remote.endOffset());
+      context.highWatermark().limitTo(remote.endOffset());
+    }
+    context.highWatermark()
+        .advanceTo(Math.max(context.log().logStartOffset(), Math.max(remote.startOffset(), view.uploadedEnd())));
+  }
+
+  /**
+   * Returns the offset below which this replica may delete its local records, because the bucket has them. A follower
+   * first compares its log with the leader's. Otherwise, it could delete the evidence that the two have diverged.
+   */
+  public long deletableEnd() {
+    ReplicaRole current = role;
+    return current instanceof LeaderReplica || (current instanceof FollowerReplica follower && follower.matchesLeader())
+        ? Math.min(highWatermark(), current.view().uploadedEnd())
+        : 0;
   }
 
   /** See {@link LeaderReplica#advanceRemovalHorizon} and {@link FollowerReplica#advanceRemovalHorizon}. */

@@ -1,12 +1,63 @@
 package io.ottla.broker.replica;
 
+import io.ottla.common.id.TopicIdPartition;
+import io.ottla.common.metadata.LeaderRecoveryState;
+import io.ottla.common.metadata.MetadataImage;
+import io.ottla.common.metadata.PartitionState;
+import io.ottla.common.metadata.TopicImage;
+import io.ottla.common.metadata.remote.RemoteLog;
+import io.ottla.common.metadata.remote.RemoteTopic;
 import java.util.List;
+import org.jspecify.annotations.Nullable;
 
 import io.ottla.common.metadata.LeaderRecoveryState;
 import io.ottla.common.metadata.PartitionState;
 
-/** A partition's state in the committed metadata, with its effective minimum number of in-sync replicas. */
-public record PartitionView(PartitionState state, int minIsr) {
+/**
+ * A partition's state in the committed metadata.
+ *
+ * @param minIsr the effective minimum number of in-sync replicas
+ * @param remote the partition's log in the bucket, or null if the partition is not tiered
+ * @param remoteVerified false after a quorum recovery, until the leader has compared {@code remote} with the bucket
+ */
+public record PartitionView(PartitionState state, int minIsr, @Nullable RemoteLog remote, boolean remoteVerified) {
+  /** Creates the view of a partition that is not tiered. */
+  public PartitionView(PartitionState state, int minIsr) {
+    this(state, minIsr, null, true);
+  }
+
+  public static PartitionView of(MetadataImage image, TopicImage topic, int partition, PartitionState state) {
+    RemoteTopic remote = image.remote().topic(topic.id());
+    return new PartitionView(state, image.effectiveMinIsr(topic, state),
+        image.remote().tiered(new TopicIdPartition(topic.id(), partition)),
+        remote == null || remote.isVerified(partition));
+  }
+
+  /** Returns the log start offset that clients see at a replica whose local log starts at {@code localStart}. */
+  public long logStart(long localStart) {
+    if (remote == null) {
+      return localStart;
+    }
+    return mayHaveRemoteRecords(remote) ? remote.startOffset() : Math.max(remote.startOffset(), localStart);
+  }
+
+  /**
+   * Returns the offset to which every replica must raise its local start, given the leader's. Above the start of a
+   * remote log, each replica decides for itself which records it keeps.
+   */
+  public long sharedStart(long leaderLocalStart) {
+    return Math.min(leaderLocalStart, logStart(leaderLocalStart));
+  }
+
+  private boolean mayHaveRemoteRecords(RemoteLog log) {
+    return !log.isEmpty() || !remoteVerified;
+  }
+
+  /** Returns the offset below which no replica needs local records, or 0 unless the bucket is known to have them. */
+  public long uploadedEnd() {
+    return remote == null || !remoteVerified ? 0 : remote.endOffset();
+  }
+
   int leader() {
     return state.leader();
   }

@@ -213,6 +213,10 @@ public final class MetadataApplier implements MetadataListener {
         left.put(id, state);
       }
     });
+    for (TopicIdPartition id : delta.changedRemoteLogs()) {
+      now.partition(id.topicId(), id.partition()).filter(state -> state.isReplica(session.brokerId()))
+          .ifPresent(state -> mine.put(id, state));
+    }
     removeReassigned(left, now);
     open(mine.keySet(), now);
     becomeLeader(mine, now);
@@ -236,7 +240,7 @@ public final class MetadataApplier implements MetadataListener {
       LocalReplica hosted = partitions.replica(id);
       TopicImage topic = now.topic(id.topicId()).orElse(null);
       if (topic != null && hosted != null && !isDeferred(id) && startsToLead(hosted, state) && !offline.contains(id)) {
-        PartitionView view = new PartitionView(state, now.effectiveMinIsr(topic, state));
+        PartitionView view = PartitionView.of(now, topic, id.partition(), state);
         begins.computeIfAbsent(hosted.dir(), _ -> new LinkedHashMap<>()).put(id, () -> becomeLeader(hosted, view));
       }
     });
@@ -383,7 +387,7 @@ public final class MetadataApplier implements MetadataListener {
     if (topic == null) {
       return;
     }
-    PartitionView view = new PartitionView(state, now.effectiveMinIsr(topic, state));
+    PartitionView view = PartitionView.of(now, topic, id.partition(), state);
     LocalReplica hosted = partitions.replica(id);
     if (hosted != null) {
       partitions.configure(hosted, topic, now);

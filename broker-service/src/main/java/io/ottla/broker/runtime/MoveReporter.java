@@ -21,7 +21,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Reports the progress of the reassignments in the partitions that this broker leads. Offsets do not imply sizes, least
- * of all in a compacted log, so each follower's position is looked up in the leader's segments.
+ * of all in a compacted log, so each follower's position is looked up in the leader's segments. A new replica of
+ * a tiered partition copies only the records after the remote end.
  */
 final class MoveReporter {
 
@@ -62,14 +63,17 @@ final class MoveReporter {
           .of(new MoveUsage(hosted.id().topicId(), hosted.id().partition(), hosted.log().sizeInBytes(), List.of()));
     }
     LogReader log = hosted.log().reader();
+    long firstCopied = hosted.uploadedEnd();
     try {
       return Optional.of(hosted.dir().io().request(() -> {
         List<CopyUsage> copies = followers.stream().map(one -> {
-          long remaining = log.bytesFrom(one.progress().offset());
+          long offset = one.progress().offset();
+          long remaining = log.bytesFrom(offset == 0 ? firstCopied : offset);
           return new CopyUsage(one.id(), remaining, one.progress().bytesPerSecond(), one.throttled(),
               remaining == 0 ? 0 : one.progress().stalledMs());
         }).toList();
-        return new MoveUsage(hosted.id().topicId(), hosted.id().partition(), log.bytesFrom(0), copies);
+        long total = copies.stream().mapToLong(CopyUsage::bytesRemaining).reduce(log.bytesFrom(firstCopied), Math::max);
+        return new MoveUsage(hosted.id().topicId(), hosted.id().partition(), total, copies);
       }));
     } catch (LogFailedException e) {
       hosted.maintain("progress", () -> {

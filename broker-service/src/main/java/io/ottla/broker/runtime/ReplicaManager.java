@@ -58,6 +58,7 @@ import io.ottla.common.memory.MemoryBudget;
 import io.ottla.common.metadata.BrokerRegistration;
 import io.ottla.common.metadata.Endpoint;
 import io.ottla.common.process.EventLoop;
+import io.ottla.common.process.NodeThreads;
 import io.ottla.common.random.RandomSource;
 import io.ottla.common.record.WriteGuard;
 import io.ottla.common.wire.replica.FetchRequest;
@@ -141,7 +142,8 @@ public final class ReplicaManager implements PartitionService, BrokerStates, Aut
     this.purgatory = workers.purgatory();
     this.fetchers = workers.fetchers();
     PartitionContext context = new PartitionContext(parts.clock(), session, this, sync, purgatory, workers.flusher(),
-        workers.isr(), failures::logFailed, parts.fatal(), duplicates, parts.observer());
+        workers.isr(), failures::logFailed, parts.fatal(), duplicates, parts.observer(),
+        new LogStartCommitter(parts.controllers(), session, task -> NodeThreads.startVirtual("ottla-log-start", task)));
     TopicProblems problems = new TopicProblems();
     DirectoryTasks tasks = new DirectoryTasks(workers.disk());
     RecoveredLogs recovered = new RecoveredLogs(session, dirs, offline, failures);
@@ -195,7 +197,7 @@ public final class ReplicaManager implements PartitionService, BrokerStates, Aut
     return maintenance;
   }
 
-  Collection<LocalReplica> hosted() {
+  public Collection<LocalReplica> hosted() {
     return partitions.replicas();
   }
 
@@ -355,11 +357,17 @@ public final class ReplicaManager implements PartitionService, BrokerStates, Aut
     List<ReplicaStatusResponse.Replica> replicas = new ArrayList<>();
     partitions.replicas().stream().sorted((a, b) -> a.id().compareTo(b.id())).forEach(hosted -> {
       LocalReplica.Snapshot at = hosted.lock().unlessStalled(DirectoryIo.LONG_STALL_MS, hosted::snapshot,
-          () -> stalledSnapshot(hosted.log()));
-      String digest = withDigests && hosted.serves() ? digest(hosted, at) : "";
+          () -> stalledSnapshot(hosted));
+      // The replicas of a tiered partition have different local starts, but all have the records after the remote end.
+      Long digestStart = withDigests && hosted.remote() != null
+          ? Long.valueOf(Math.max(hosted.uploadedEnd(), hosted.log().logStartOffset()))
+          : null;
+      String digest = withDigests && hosted.serves()
+          ? digest(hosted, Objects.requireNonNullElse(digestStart, at.logStartOffset()), at.highWatermark())
+          : "";
       replicas.add(new ReplicaStatusResponse.Replica(hosted.id().topicId(), hosted.topic(), hosted.id().partition(),
           at.role(), at.leaderEpoch(), at.logStartOffset(), at.highWatermark(), at.durableOffset(), at.logEndOffset(),
-          digest));
+          digest, digestStart));
     });
     return new ReplicaStatusResponse(session.brokerId(), session.brokerEpoch(), metadata.image().index(),
         session.fenced(),
@@ -367,9 +375,9 @@ public final class ReplicaManager implements PartitionService, BrokerStates, Aut
   }
 
   /** Returns the digest of a replica's committed records, or an empty string if they are removed meanwhile. */
-  private static String digest(LocalReplica hosted, LocalReplica.Snapshot at) {
+  private static String digest(LocalReplica hosted, long from, long to) {
     try {
-      return Long.toHexString(hosted.log().reader().digest(at.logStartOffset(), at.highWatermark()));
+      return Long.toHexString(hosted.log().reader().digest(from, to));
     } catch (LogClosedException | SliceGoneException e) {
       return "";
     }
@@ -379,8 +387,9 @@ public final class ReplicaManager implements PartitionService, BrokerStates, Aut
    * Returns a snapshot without taking the replica's lock. The role and the high watermark require the lock, so the
    * snapshot reports OFFLINE and uses the log start offset as a lower bound for the high watermark.
    */
-  private static LocalReplica.Snapshot stalledSnapshot(PartitionLog log) {
-    long start = log.logStartOffset();
+  private static LocalReplica.Snapshot stalledSnapshot(LocalReplica hosted) {
+    PartitionLog log = hosted.log();
+    long start = hosted.logStart();
     return new LocalReplica.Snapshot("OFFLINE", -1, start, start, log.durableOffset(), log.logEndOffset());
   }
 

@@ -7,6 +7,7 @@ import io.ottla.broker.log.guard.GuardLimits;
 import io.ottla.common.metadata.MetadataImage;
 import io.ottla.common.metadata.MetadataLevel;
 import io.ottla.common.metadata.TopicImage;
+import io.ottla.common.metadata.remote.RemoteTopic;
 import io.ottla.common.metadata.settings.ConfigValue;
 import io.ottla.common.metadata.settings.TopicConfigs;
 import io.ottla.common.metadata.settings.TopicSettings;
@@ -52,7 +53,10 @@ final class TopicLogConfigs {
     boolean explicit =
         image.topicConfig(topic, TopicConfigs.IDEMPOTENCY_MAX_KEYS).source() != ConfigValue.Source.DEFAULT;
     GuardLimits limits = config.guardLimits();
-    return config.withGuardLimits(new GuardLimits(limits.windowMs(), limits.maxKeys(), explicit));
+    config = config.withGuardLimits(new GuardLimits(limits.windowMs(), limits.maxKeys(), explicit));
+    RemoteTopic remote = image.remote().topic(topic.id());
+    return remote == null || remote.kind() != RemoteTopic.Kind.TIERED ? config
+        : config.tiered(settings.localRetentionMs(), settings.localRetentionBytes());
   }
 
   /** Returns {@code effective} if the topic or the cluster overrides the setting, else this broker's default. */

@@ -18,7 +18,7 @@ final class ReplicaReports {
   private boolean anyResponse;
 
   record Replica(int broker, String role, int leaderEpoch, long logStart, long highWatermark, long durable, long logEnd,
-      String digest) {}
+      String digest, long digestStart) {}
 
   /** The result of comparing the replicas of a partition. */
   enum Agreement {
@@ -43,7 +43,8 @@ final class ReplicaReports {
             .add(new Replica(report.path("brokerId").asInt(), one.path("role").asText(),
                 one.path("leaderEpoch").asInt(), one.path("logStartOffset").asLong(),
                 one.path("highWatermark").asLong(), one.path("durableOffset").asLong(),
-                one.path("logEndOffset").asLong(), one.path("digest").asText("")));
+                one.path("logEndOffset").asLong(), one.path("digest").asText(""),
+                one.path("digestStartOffset").asLong(one.path("logStartOffset").asLong())));
       }
     }
   }
@@ -67,11 +68,11 @@ final class ReplicaReports {
   /** Compares a partition's replicas. They diverge if two with the same offset range have different digests. */
   Agreement agreement(int partition) {
     List<Replica> replicas = partitions.getOrDefault(partition, List.of());
-    if (digests && distinct(replicas, one -> List.of(one.logStart(), one.highWatermark(), one.digest())) > distinct(
-        replicas, one -> List.of(one.logStart(), one.highWatermark()))) {
+    if (digests && distinct(replicas, one -> List.of(one.digestStart(), one.highWatermark(), one.digest())) > distinct(
+        replicas, one -> List.of(one.digestStart(), one.highWatermark()))) {
       return Agreement.DIFFERENT;
     }
-    return distinct(replicas, one -> List.of(one.logStart(), one.highWatermark(), one.logEnd())) > 1
+    return distinct(replicas, one -> List.of(one.logStart(), one.digestStart(), one.highWatermark(), one.logEnd())) > 1
         ? Agreement.APART
         : Agreement.EQUAL;
   }

@@ -7,6 +7,7 @@ import io.ottla.broker.log.segment.LogView;
 import io.ottla.broker.log.segment.Segment;
 import io.ottla.common.record.MalformedBatchException;
 import java.io.IOException;
+import java.util.Objects;
 
 /**
  * The result of a retention check. The plan deletes the oldest segments for as long as each one is entirely below the
@@ -40,6 +41,17 @@ public record RetentionPlan(long startOffset, boolean rolled, boolean held) {
     Retention retention = log.config().retention();
     return log.segments().reading("cannot check for expired segments",
         view -> of(view, retention, highWatermark, nowMs, hold));
+  }
+
+  /**
+   * Computes the plan for the local segments of a tiered log. Holds do not apply, because the records stay readable.
+   *
+   * @param uploadedEnd the offset below which the log's records are committed and in the bucket
+   */
+  public static RetentionPlan ofLocal(PartitionLog log, long uploadedEnd, long nowMs) {
+    Retention local = Objects.requireNonNullElse(log.config().retention().local(), Retention.KEEP_ALL);
+    return log.segments().reading("cannot check for expired segments",
+        view -> of(view, local, uploadedEnd, nowMs, Hold.NONE));
   }
 
   /**

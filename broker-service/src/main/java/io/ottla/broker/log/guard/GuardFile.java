@@ -142,7 +142,7 @@ public final class GuardFile {
     long expiredAtMs = slot.getLong();
     long highWatermark = slot.getLong();
     return new GuardState.Bounds(new GuardLimits(windowMs, maxKeys, slot.get() == 0), expiredAtMs, highWatermark,
-        slot.getLong(), slot.getLong());
+        slot.getLong(), slot.getLong(), slot.get() != 0);
   }
 
   private static void restoreEntry(ByteBuffer slot, GuardState state) {
@@ -219,7 +219,8 @@ public final class GuardFile {
     seal(nextSlot(chunks).put(MARK).putLong(mark.offset()).putInt(mark.epochBefore())
         .putLong(bounds.limits().windowMs()).putInt(bounds.limits().maxKeys()).putLong(bounds.expiredAtMs())
         .putLong(bounds.highWatermark()).put((byte) (bounds.limits().strict() ? 0 : 1))
-        .putLong(bounds.forgottenKeyMs()).putLong(bounds.evictedSessionMs()));
+        .putLong(bounds.forgottenKeyMs()).putLong(bounds.evictedSessionMs())
+        .put((byte) (bounds.keysLost() ? 1 : 0)));
   }
 
   private static void write(SegmentFile file, List<ByteBuffer> chunks) throws IOException {

@@ -19,6 +19,7 @@ public final class GuardState {
 
   /** The minimum time for which a key stays in memory. It exceeds the time for which a broker retries a batch. */
   static final long RETRY_MS = 15 * 60_000L;
+  private static final long NEVER = Long.MIN_VALUE;
   private static final int MAX_ONE_TIME_KEYS = 100_000;
   /** Under memory pressure, the one-time keys beyond this number are evicted first. */
   private static final int RESERVED_ONE_TIME_KEYS = 1_000;
@@ -37,6 +38,8 @@ public final class GuardState {
   private long evictedSessionMs;
   /** The latest receipt time of a key that was removed, except by a truncation, or 0. */
   private long forgottenKeyMs;
+  /** When recovery found that the keys of records below the local log may be missing, or {@link #NEVER}. */
+  private long keysLostAtMs = NEVER;
   private long sessionBytes;
   private volatile long highWatermark;
   private volatile long bytes;
@@ -57,9 +60,10 @@ public final class GuardState {
    * The values with which recovery repeats this state's evictions.
    *
    * @param expiredAtMs the time of the last call of {@link #expire}
+   * @param keysLost see {@link #markKeysLost}
    */
   record Bounds(GuardLimits limits, long expiredAtMs, long highWatermark, long forgottenKeyMs,
-      long evictedSessionMs) {}
+      long evictedSessionMs, boolean keysLost) {}
 
   /**
    * The size of the state, for metrics.
@@ -130,7 +134,22 @@ public final class GuardState {
 
   /** Returns the window that currently holds: the state has every key that was received less than this long ago. */
   public synchronized long windowMs(long nowMs) {
-    return forgottenKeyMs == 0 ? limits.windowMs() : Math.clamp(nowMs - forgottenKeyMs, 1, limits.windowMs());
+    long missingMs = newestMissingKeyMs();
+    return missingMs == 0 ? limits.windowMs() : Math.clamp(nowMs - missingMs, 1, limits.windowMs());
+  }
+
+  /** Returns the latest receipt time of a key that was removed or may be lost, or 0. */
+  synchronized long newestMissingKeyMs() {
+    return Math.max(forgottenKeyMs, keysLostAtMs);
+  }
+
+  /** Records that a tiered log may lack any key below its start offset, until all such keys would have expired. */
+  synchronized void markKeysLost() {
+    keysLostAtMs = budget.earliestMs();
+  }
+
+  public synchronized boolean hasLostKeys() {
+    return keysLostAtMs != NEVER;
   }
 
   /** Adds the batch at the end of the log, and evicts the entries that exceed a limit. Never fails and never waits. */
@@ -276,6 +295,9 @@ public final class GuardState {
       budget.evicted(applyLimits(tables));
     }
     removeExpired(nowMs);
+    if (hasLostKeys() && nowMs - keysLostAtMs > Math.max(RETRY_MS, limits.windowMs())) {
+      keysLostAtMs = NEVER;
+    }
   }
 
   private void removeExpired(long nowMs) {
@@ -296,6 +318,12 @@ public final class GuardState {
     }
   }
 
+  /** Like {@link #startAt}, for a log that is not tiered and can therefore rebuild all its keys from its records. */
+  synchronized void keepOnlyLocalKeys(long logStartOffset) {
+    keysLostAtMs = NEVER;
+    startAt(logStartOffset);
+  }
+
   /** Removes the batches at or after the offset. */
   synchronized void truncate(long offset) {
     highWatermark = Math.min(highWatermark, offset);
@@ -312,6 +340,7 @@ public final class GuardState {
   /** Removes all entries and returns their memory to the budget. */
   synchronized void clear() {
     highWatermark = 0;
+    keysLostAtMs = NEVER;
     evictedSessionOffset = -1;
     window.truncate(0);
     tables = null;
@@ -352,7 +381,7 @@ public final class GuardState {
   }
 
   synchronized Bounds bounds() {
-    return new Bounds(limits, expiredAtMs, highWatermark, forgottenKeyMs, evictedSessionMs);
+    return new Bounds(limits, expiredAtMs, highWatermark, forgottenKeyMs, evictedSessionMs, hasLostKeys());
   }
 
   /**
@@ -362,6 +391,7 @@ public final class GuardState {
     highWatermark = bounds.highWatermark();
     forgottenKeyMs = Math.max(forgottenKeyMs, bounds.forgottenKeyMs());
     evictedSessionMs = Math.max(evictedSessionMs, bounds.evictedSessionMs());
+    keysLostAtMs = bounds.keysLost() ? budget.earliestMs() : NEVER;
     configure(bounds.limits());
     removeExpired(bounds.expiredAtMs());
     limits = GuardLimits.NONE;

@@ -24,6 +24,8 @@ import org.slf4j.LoggerFactory;
  * <li>If the log ends before the file's last mark, the file is rewritten before the next append. The file and the log
  * therefore always describe the same history, and either may be the longer one.
  * </ul>
+ *
+ * <p>Sessions outlive their records. So do the keys of a tiered log, whose records remain in the bucket.
  */
 public final class GuardTracker {
 
@@ -44,6 +46,8 @@ public final class GuardTracker {
   private long stagedEvictionMs;
   private long stagedForgottenKeyMs;
   private boolean hasFile;
+  /** Unlike the other fields, it may be set concurrently with appends. */
+  private volatile boolean tiered;
   /** Whether the file describes batches that the log has lost. */
   private boolean stale;
   private long markedOffset;
@@ -63,21 +67,34 @@ public final class GuardTracker {
     return state;
   }
 
-  /** Restores the state of a recovered log from the file and from the guarded batches after the file's last mark. */
-  public void recover(LogView view) throws IOException {
+  /** Applies the topic's settings. Thread-safe. */
+  public void configure(GuardLimits limits, boolean isTiered, long logStartOffset) {
+    tiered = isTiered;
+    state.configure(limits);
+    if (!isTiered) {
+      state.keepOnlyLocalKeys(logStartOffset);
+    }
+  }
+
+  /**
+   * Restores the state of a recovered log from the file and from the guarded batches after the file's last mark. If the
+   * topic's settings are not known yet, the log may be tiered, so it keeps all keys until {@link #configure}.
+   */
+  public void recover(LogView view, GuardLimits limits, boolean isTiered) throws IOException {
+    tiered = isTiered;
     hasFile = file.find();
     if (!hasFile) {
       return;
     }
     try {
-      restore(view);
+      restore(view, isTiered || limits.equals(GuardLimits.NONE));
     } catch (IOException | RuntimeException e) {
       state.clear(); // The log does not open, so nothing else would return the memory to the budget.
       throw e;
     }
   }
 
-  private void restore(LogView view) throws IOException {
+  private void restore(LogView view, boolean mayBeTiered) throws IOException {
     long end = view.logEndOffset();
     GuardFile.Mark mark = file.load(state);
     if (mark != null && (mark.offset() > end || mark.offset() <= view.logStartOffset()
@@ -95,7 +112,11 @@ public final class GuardTracker {
         scan(view.segments()[i], view.sizeOf(i));
       }
     }
-    state.startAt(view.logStartOffset());
+    if (!mayBeTiered) {
+      state.keepOnlyLocalKeys(view.logStartOffset());
+    } else if (markedOffset < view.logStartOffset()) {
+      state.markKeysLost(); // every deletion writes a mark at the log end offset first
+    }
     if (stale || markedOffset < end) {
       trySave(end);
     }
@@ -173,10 +194,19 @@ public final class GuardTracker {
     markedOffset = 0;
   }
 
-  /** Returns whether the log knows sessions, or knows that sessions or keys were removed. */
-  public boolean hasSessions() {
+  /** Returns whether the log has entries that outlive their records, or knows that sessions or keys were removed. */
+  public boolean outlivesRecords() {
     GuardState.Bounds bounds = state.bounds();
-    return hasFile && (state.stats().sessions() > 0 || bounds.evictedSessionMs() > 0 || bounds.forgottenKeyMs() > 0);
+    return hasFile && (hasLastingEntries() || bounds.evictedSessionMs() > 0 || bounds.forgottenKeyMs() > 0);
+  }
+
+  private boolean hasLastingEntries() {
+    return tiered ? state.size() > 0 : state.stats().sessions() > 0;
+  }
+
+  /** Returns a page for a follower. See {@link SessionPage#of}. */
+  public SessionPage page(long sinceOffset, long startOffset, int maxBytes) {
+    return SessionPage.of(state, tiered, sinceOffset, startOffset, maxBytes);
   }
 
   /** Starts a transfer of the leader's sessions. The staged file of an earlier transfer must have been deleted. */
@@ -210,7 +240,7 @@ public final class GuardTracker {
       staged.completeStaged(new GuardFile.Mark(newStartOffset, -1),
           new GuardState.Bounds(own.limits(), own.expiredAtMs(), newStartOffset,
               Math.max(own.forgottenKeyMs(), stagedForgottenKeyMs),
-              stagedEvictionMs));
+              stagedEvictionMs, false));
     }
   }
 
@@ -243,10 +273,10 @@ public final class GuardTracker {
     }
   }
 
-  /** Makes the sessions durable before the log start offset advances, because they outlive their records. */
+  /** Makes the entries that outlive their records durable before the log start offset advances. */
   public void beforeDeletion(long logEndOffset) throws IOException {
     checkpoint(logEndOffset);
-    if (hasFile && state.stats().sessions() > 0) {
+    if (hasFile && (tiered || hasLastingEntries())) {
       file.flush();
     }
   }
@@ -256,7 +286,9 @@ public final class GuardTracker {
    * because an idle log writes no further mark that would do so.
    */
   public void deleted(long logStartOffset, long logEndOffset) throws IOException {
-    state.startAt(logStartOffset);
+    if (!tiered) {
+      state.startAt(logStartOffset);
+    }
     if (hasFile && file.slots() > 2L * state.size() + SPARE_SLOTS) {
       trySave(logEndOffset, true);
     }

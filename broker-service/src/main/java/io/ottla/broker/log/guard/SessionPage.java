@@ -8,11 +8,13 @@ import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.TreeMap;
+import java.util.function.Consumer;
 import java.util.zip.CRC32C;
 
 /**
- * One page of the producer sessions that a leader sends to a follower before the follower resets its log. The encoding
- * has the end offset and the two times, then the base offset, count and marker of each request, and a CRC32C.
+ * One page of the producer sessions that a leader sends to a follower before the follower resets its log. The pages of
+ * a tiered log also have its idempotency keys. The encoding has the end offset and the two times, then the base offset,
+ * count and marker of each request, and a CRC32C.
  *
  * @param requests in the order of their offsets
  * @param endOffset the page covers the requests that end at or before this offset; {@link Long#MAX_VALUE} in the last
@@ -29,21 +31,25 @@ public record SessionPage(List<GuardEntry> requests, long endOffset, long evicte
    * Selects the first requests that end after {@code sinceOffset} and at or before {@code startOffset}. The follower
    * copies the later requests from the log, including one whose batch contains {@code startOffset}.
    */
-  public static SessionPage of(GuardState state, long sinceOffset, long startOffset, int maxBytes) {
+  public static SessionPage of(GuardState state, boolean withKeys, long sinceOffset, long startOffset, int maxBytes) {
     int capacity = Math.clamp((maxBytes - EMPTY_BYTES) / REQUEST_BYTES, 1, MAX_REQUESTS);
     TreeMap<Long, GuardEntry> first = new TreeMap<>();
-    state.forEachSessionRequest(request -> {
+    Consumer<GuardEntry> select = request -> {
       if (request.endOffset() > sinceOffset && request.endOffset() <= startOffset) {
         first.put(request.endOffset(), request);
         if (first.size() > capacity) {
           first.pollLastEntry();
         }
       }
-    });
+    };
+    if (withKeys) {
+      state.forEach(0, select);
+    } else {
+      state.forEachSessionRequest(select);
+    }
     // The times are read last, because the appends of other logs can evict a session at any time.
-    GuardState.Bounds bounds = state.bounds();
     return new SessionPage(List.copyOf(first.values()), first.size() < capacity ? Long.MAX_VALUE : first.lastKey(),
-        bounds.evictedSessionMs(), bounds.forgottenKeyMs());
+        state.bounds().evictedSessionMs(), state.newestMissingKeyMs());
   }
 
   public ByteBuffer encode() {
@@ -67,10 +73,11 @@ public record SessionPage(List<GuardEntry> requests, long endOffset, long evicte
       ByteBuffer request = page.slice(page.position() + at, REQUEST_BYTES);
       long baseOffset = request.getLong();
       int count = request.getInt();
-      if (!(GuardFormat.read(request) instanceof WriteGuard.Session session)) {
+      WriteGuard guard = GuardFormat.read(request);
+      if (guard == null) {
         throw corrupt();
       }
-      requests.add(new GuardEntry(session, baseOffset, count));
+      requests.add(new GuardEntry(guard, baseOffset, count));
     }
     return new SessionPage(requests, page.getLong(page.position()), page.getLong(page.position() + Long.BYTES),
         page.getLong(page.position() + 2 * Long.BYTES));
