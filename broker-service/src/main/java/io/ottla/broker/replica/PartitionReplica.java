@@ -133,8 +133,8 @@ public final class PartitionReplica {
   }
 
   /**
-   * Makes a new leader's log a continuation of the remote log, so that no uploaded offset is used twice. Only an unclean
-   * election or a restore can make a reset necessary.
+   * Makes a new leader's log a continuation of the remote log, so that no uploaded offset is used twice. Only an
+   * unclean election or a restore can make a reset necessary.
    */
   private void continueRemoteLog(PartitionView view) {
     RemoteLog remote = view.remote();

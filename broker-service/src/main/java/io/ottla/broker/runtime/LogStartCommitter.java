@@ -19,8 +19,8 @@ import java.util.concurrent.Executor;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Sends the new start offsets of tiered logs to the controller as a group commit: one request is in flight, and the next
- * has the offsets that have arrived meanwhile. Thread-safe.
+ * Sends the new start offsets of tiered logs to the controller as a group commit: one request is in flight, and the
+ * next has the offsets that have arrived meanwhile. Thread-safe.
  */
 final class LogStartCommitter implements LogStartCommits {
   private static final int MAX_QUEUED = 10 * CommitRemoteLogsRequest.MAX_COMMITS;

@@ -1,5 +1,7 @@
 package io.ottla.broker.catalog;
 
+import io.ottla.common.metadata.MetadataImage;
+
 /** A catalog that has applied as much of a log as a test wants. */
 public final class CatalogOf {
   private final MetadataCatalog catalog = new MetadataCatalog();
@@ -8,6 +10,11 @@ public final class CatalogOf {
   /** Has applied nothing. */
   public CatalogOf(MetadataLog log) {
     this.log = log;
+  }
+
+  /** Sets the image of another catalog. */
+  public static void publish(MetadataCatalog other, MetadataImage image) {
+    other.publish(image);
   }
 
   /** The catalog. */

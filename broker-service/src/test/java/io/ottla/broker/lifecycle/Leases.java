@@ -1,5 +1,6 @@
 package io.ottla.broker.lifecycle;
 
+import io.ottla.common.time.TimeInterval;
 import io.ottla.common.wire.broker.HeartbeatResponse;
 
 /** Grants leases without controllers. */
@@ -9,6 +10,11 @@ public final class Leases {
 
   public static void grant(BrokerSession session) {
     session.acknowledged(session.now(), new HeartbeatResponse(false, false, true, 1, 0, null));
+  }
+
+  /** Confirms the wall clock as a heartbeat does, so that retention can delete records by their age. */
+  public static void confirmTime(BrokerClock clock) {
+    clock.onClocksCompared(TimeInterval.exactly(clock.wallMs()), clock.millis());
   }
 
   public static void revoke(BrokerSession session) {

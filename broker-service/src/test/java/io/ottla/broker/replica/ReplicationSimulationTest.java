@@ -2,16 +2,19 @@ package io.ottla.broker.replica;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.ottla.broker.log.ReplicaLog;
 import io.ottla.broker.log.epoch.EpochEnd;
 import io.ottla.broker.log.producer.ProducerBatch;
 import io.ottla.broker.replica.ReplicationSim.Violation;
 import io.ottla.broker.replica.port.BrokerStates;
+import io.ottla.common.metadata.remote.RemoteLog;
 import io.ottla.seeds.DetectingSeeds;
 import io.ottla.seeds.SeedRange;
 import java.nio.ByteBuffer;
 import java.util.Collection;
 import java.util.UUID;
 import java.util.concurrent.atomic.LongAdder;
+import java.util.function.BiConsumer;
 import java.util.function.BiFunction;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
@@ -179,15 +182,52 @@ class ReplicationSimulationTest {
         return false;
       }
     });
-    long detecting = DETECTING_SEEDS.find("MISSED_REMOVALS_IGNORED", seed -> {
+    assertDetected("MISSED_REMOVALS_IGNORED", injected, (seed, roles) -> new CompactionSim(seed, roles).run());
+  }
+
+  @Tag("simulation")
+  @Test
+  void tieredReplicasContinueTheRemoteLogAndRecognizeRetries() {
+    LongAdder resets = new LongAdder();
+    SEEDS.forEach(seed -> resets.add(new TieredSim(seed, SOUND).run()));
+    if (SEEDS.checksCoverage()) {
+      assertThat(resets.sum()).as("followers that skipped uploaded records").isPositive();
+    }
+  }
+
+  /** KAFKA-15241: an offset alone does not identify a record after an unclean election. */
+  @Test
+  void findsALeaderThatIgnoresTheEpochAtTheRemoteEnd() {
+    PartitionReplica.Roles injected = new PartitionReplica.Roles() {
+      @Override
+      public LeaderReplica leader(ReplicaContext context, PartitionView view, long nowMs) {
+        return SOUND.leader(context, view, nowMs);
+      }
+
+      @Override
+      public FollowerReplica follower(ReplicaContext context, PartitionView view) {
+        return SOUND.follower(context, view);
+      }
+
+      @Override
+      public boolean contradicts(ReplicaLog log, RemoteLog remote) {
+        return false;
+      }
+    };
+    assertDetected("REMOTE_EPOCH_IGNORED", injected, (seed, roles) -> new TieredSim(seed, roles).run());
+  }
+
+  private static void assertDetected(String bug, PartitionReplica.Roles injected,
+      BiConsumer<Long, PartitionReplica.Roles> simulation) {
+    long detecting = DETECTING_SEEDS.find(bug, seed -> {
       try {
-        new CompactionSim(seed, injected).run();
+        simulation.accept(seed, injected);
         return false;
       } catch (AssertionError expected) {
         return true;
       }
     });
-    new CompactionSim(detecting, SOUND).run();
+    simulation.accept(detecting, SOUND);
   }
 
   private static void assertFound(String bug, PartitionReplica.Roles injected) {

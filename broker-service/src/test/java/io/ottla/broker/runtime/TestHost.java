@@ -60,6 +60,7 @@ import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.Future;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -74,10 +75,14 @@ final class TestHost implements AutoCloseable {
 
   final LogStore store;
   final List<UUID> registeredTopics = new ArrayList<>();
+  /** Each element responds to one administrative request. Without an element, the controllers are unavailable. */
+  final Queue<Function<AdminRequest<?>, AdminResponse>> adminResponses = new ConcurrentLinkedQueue<>();
   final List<LogDir> dirs = new ArrayList<>();
   /** Advances the clock that measures stalls of the first log directory. */
   final AtomicLong firstDirectoryAheadMs = new AtomicLong();
   final RestartClass restartClass;
+  final MetadataCatalog catalog = new MetadataCatalog();
+  final BrokerClock clock;
   final BrokerSession session;
   final ReplicaManager manager;
   /** The fetchers of a {@link #stepped} broker. */
@@ -154,13 +159,13 @@ final class TestHost implements AutoCloseable {
     }
     store = dirs.getFirst().store();
     restartClass = Registrar.restartClass(evidence);
-    BrokerClock clock = new BrokerClock(stepped == null ? MonotonicClock.system() : stepped, System::currentTimeMillis,
+    clock = new BrokerClock(stepped == null ? MonotonicClock.system() : stepped, System::currentTimeMillis,
         dirs.stream().map(LogDir::manifest).toList());
     session = new BrokerSession(config.nodeId(), config.broker().sessionMs(), clock, System::currentTimeMillis,
-        new MetadataCatalog());
-    ControllerCalls controllers = new AbsentControllers(brokerEpoch, registeredTopics);
+        catalog);
+    ControllerCalls controllers = new AbsentControllers(brokerEpoch, registeredTopics, adminResponses);
     new Registrar(config, controllers, session, new UUID(3, brokerEpoch)).register(evidence, MetadataLog.CLUSTER);
-    fetchers = stepped == null ? null : steppedFetchers(clock);
+    fetchers = stepped == null ? null : steppedFetchers();
     manager = new ReplicaManager(new ReplicaManager.Parts(dirs, LOGS, config.broker(), session, controllers, leaders,
         clock, new SecureRandomSource(), failures::add, MemoryBudget.unlimited(), PartitionObserver.NONE, loop,
         (_, _, _, _) -> new CompletableFuture<>(), config.cleaner(), HeapAccount.unlimited(), RetentionHolds.NONE),
@@ -171,7 +176,7 @@ final class TestHost implements AutoCloseable {
     }
   }
 
-  private Fetchers steppedFetchers(BrokerClock clock) {
+  private Fetchers steppedFetchers() {
     return new Fetchers(new FetchServices(clock, session,
         new FetchServices.FetchSettings(500, 1 << 20, 10 << 20, true, false), NOBODY, _ -> Optional.empty(),
         new AtomicLong(), failures::add, MemoryBudget.unlimited(), EventLoop.NONE,
@@ -219,7 +224,8 @@ final class TestHost implements AutoCloseable {
     dirs.forEach(dir -> dir.store().close());
   }
 
-  private record AbsentControllers(long brokerEpoch, List<UUID> registeredTopics) implements ControllerCalls {
+  private record AbsentControllers(long brokerEpoch, List<UUID> registeredTopics,
+      Queue<Function<AdminRequest<?>, AdminResponse>> adminResponses) implements ControllerCalls {
     @Override
     public RegisterBrokerResponse register(RegisterBrokerRequest request) {
       registeredTopics.addAll(Objects.requireNonNull(request.topicIds()));
@@ -237,8 +243,13 @@ final class TestHost implements AutoCloseable {
     }
 
     @Override
+    @SuppressWarnings("unchecked")
     public <R extends AdminResponse> R administer(AdminRequest<R> request, @Nullable List<Caller> clients) {
-      throw absent();
+      Function<AdminRequest<?>, AdminResponse> responder = adminResponses.poll();
+      if (responder == null) {
+        throw absent();
+      }
+      return (R) responder.apply(request);
     }
 
     @Override

@@ -51,7 +51,8 @@ final class QuerySamples {
     golden.checkJson("traffic response", new TrafficReport(steps, new TrafficReport.Step(6, 7, 8, Map.of(9, 10L))));
     golden.checkJson("applied response", new AppliedResponse(17));
     golden.checkJson("status response", new ReplicaStatusResponse(101, 11, 17, true,
-        List.of(new ReplicaStatusResponse.Replica(TOPIC_ID, "orders", 3, "leader", 8, 10, 42, 43, 44, "digest", null))));
+        List.of(
+            new ReplicaStatusResponse.Replica(TOPIC_ID, "orders", 3, "leader", 8, 10, 42, 43, 44, "digest", null))));
 
     try (InternalServer server = InternalServer.start("127.0.0.1", 0);
         HttpNodeQueries nodes = new HttpNodeQueries(NodeFaults.OFF, NodeCredentials.NONE);

@@ -1,0 +1,172 @@
+package io.ottla.broker.runtime;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.ottla.broker.catalog.CatalogOf;
+import io.ottla.broker.catalog.MetadataLog;
+import io.ottla.broker.lifecycle.Leases;
+import io.ottla.broker.log.MemoryDisk;
+import io.ottla.broker.partition.AppendOutcome;
+import io.ottla.broker.partition.LocalReplica;
+import io.ottla.common.id.TopicIdPartition;
+import io.ottla.common.memory.HeldMemory;
+import io.ottla.common.metadata.ConfigResource;
+import io.ottla.common.metadata.MetadataDelta;
+import io.ottla.common.metadata.MetadataLevel;
+import io.ottla.common.metadata.MetadataRecord.BrokerChange;
+import io.ottla.common.metadata.MetadataRecord.ConfigRecord;
+import io.ottla.common.metadata.MetadataRecord.FeatureLevel;
+import io.ottla.common.metadata.MetadataRecord.PartitionChange;
+import io.ottla.common.metadata.PartitionState;
+import io.ottla.common.record.BatchBuilder;
+import io.ottla.common.wire.replica.FetchRequest;
+import io.ottla.common.wire.replica.UsageMessages.MoveUsage;
+import io.ottla.common.wire.replica.UsageMessages.Moves;
+import java.nio.ByteBuffer;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.TreeMap;
+import java.util.UUID;
+import java.util.concurrent.CompletableFuture;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+
+/** The production leaders and fetchers of three brokers, without threads and on a simulated clock. */
+abstract class SteppedBrokers {
+  static final int BATCH_BYTES = 1_000;
+  static final int STEP_MS = 20;
+
+  final MetadataLog log = MetadataLog.withBrokers(3);
+  final Map<Integer, MemoryDisk> disks = new TreeMap<>();
+  final Map<Integer, TestHost> brokers = new TreeMap<>();
+  long nowMs;
+
+  @BeforeEach
+  void start() throws Exception {
+    for (int id = 1; id <= 3; id++) {
+      start(id);
+    }
+  }
+
+  @AfterEach
+  void stop() {
+    List.copyOf(brokers.keySet()).forEach(this::stop);
+  }
+
+  void start(int id) throws InterruptedException {
+    brokers.put(id, TestHost.stepped(id, log.image().broker(id).orElseThrow().brokerEpoch(),
+        disks.computeIfAbsent(id, _ -> new MemoryDisk()), () -> nowMs));
+    Leases.grant(broker(id).session);
+    Leases.confirmTime(broker(id).clock);
+    publish();
+  }
+
+  void stop(int id) {
+    TestHost stopped = Objects.requireNonNull(brokers.remove(id));
+    stopped.store.closeCleanly(stopped.session.brokerEpoch());
+    assertThat(stopped.failures).isEmpty();
+  }
+
+  void restart(int id) throws InterruptedException {
+    log.add(BrokerChange.fence(id, log.image().broker(id).orElseThrow().brokerEpoch()));
+    log.register(id);
+    start(id);
+  }
+
+  TestHost broker(int id) {
+    return Objects.requireNonNull(brokers.get(id));
+  }
+
+  void publish() {
+    brokers.values().forEach(one -> CatalogOf.publish(one.catalog, log.image()));
+    brokers.values().stream().map(one -> one.manager.metadata())
+        .forEach(metadata -> metadata.onDelta(MetadataDelta.between(metadata.image(), log.image())));
+  }
+
+  void set(ConfigResource resource, String name, long value) {
+    if (log.image().level() < MetadataLevel.RELEASE_0_3) {
+      log.add(new FeatureLevel(MetadataLevel.FEATURE, MetadataLevel.RELEASE_0_3));
+    }
+    log.add(new ConfigRecord(resource, name, Long.toString(value)));
+    publish();
+  }
+
+  /** Creates a topic whose partitions each have this many committed batches. */
+  UUID topic(int partitions, int batches, Integer... replicas) {
+    UUID topic = log.create("t" + log.end(), partitions, replicas);
+    publish();
+    IntStream.range(0, partitions * batches).forEach(i -> append(topic, i % partitions));
+    run(5 * STEP_MS);
+    return topic;
+  }
+
+  CompletableFuture<AppendOutcome> append(UUID topic, int partition) {
+    BatchBuilder batch = new BatchBuilder(BATCH_BYTES);
+    batch.add(System.currentTimeMillis(), null, new byte[BATCH_BYTES - 70], List.of());
+    ByteBuffer bytes = batch.build();
+    assertThat(bytes.remaining()).isEqualTo(BATCH_BYTES);
+    return broker(state(topic, partition).leader()).manager.append(new TopicIdPartition(topic, partition), bytes, -1,
+        60_000);
+  }
+
+  PartitionState state(UUID topic, int partition) {
+    return log.image().partition(topic, partition).orElseThrow();
+  }
+
+  void addReplica(UUID topic, int broker) {
+    for (int partition = 0; partition < log.image().topic(topic).orElseThrow().partitions().size(); partition++) {
+      List<Integer> replicas = new ArrayList<>(state(topic, partition).replicas());
+      replicas.add(broker);
+      log.add(new PartitionChange(topic, partition, replicas, null, null, null, List.of(broker), List.of(), null, null,
+          replicas.stream().map(id -> new UUID(2, id)).toList()));
+    }
+    publish();
+  }
+
+  void changeIsr(UUID topic, int leader, Integer... isr) {
+    log.change(topic, 0, List.of(isr), leader == state(topic, 0).leader() ? null : leader);
+    publish();
+  }
+
+  FetchRounds rounds(int follower, int leader) {
+    return Objects.requireNonNull(Objects.requireNonNull(broker(follower).fetchers).loops().get(leader)).rounds();
+  }
+
+  CompletableFuture<FetchReply> send(int leader, FetchRequest one, int waitMs) {
+    return broker(leader).manager.fetch(new FetchRequest(one.clusterId(), one.brokerId(), one.brokerEpoch(),
+        one.requestSeq(), waitMs, one.minBytes(), one.maxBytes(), one.partitions(), one.session(), one.copyBytes()),
+        HeldMemory.unlimited());
+  }
+
+  /** Lets each fetcher do one round in each step. */
+  void run(long ms) {
+    for (long end = nowMs + ms; nowMs < end; nowMs += STEP_MS) {
+      brokers.values().forEach(follower -> Objects.requireNonNull(follower.fetchers).loops().forEach((leader, loop) -> {
+        FetchRequest request = loop.rounds().next(nowMs);
+        if (request != null) {
+          FetchReply reply = send(leader, request, 0).join();
+          ByteBuffer records = ByteBuffer.allocate(reply.records().stream().mapToInt(ByteBuffer::remaining).sum());
+          reply.records().forEach(one -> records.put(one.duplicate()));
+          loop.rounds().flush(loop.rounds().append(new LeaderFetchCalls.Reply(reply.header(), records.flip())));
+        }
+      }));
+    }
+  }
+
+  LocalReplica replica(int broker, UUID topic, int partition) {
+    return broker(broker).manager.hosted().stream()
+        .filter(one -> one.id().equals(new TopicIdPartition(topic, partition))).findFirst().orElseThrow();
+  }
+
+  /** Returns the number of batches that the broker has of partition 0. */
+  long end(int broker, UUID topic) {
+    return replica(broker, topic, 0).log().logEndOffset();
+  }
+
+  MoveUsage progress(int leader) {
+    return MoveReporter.report(broker(leader).manager, new Moves(null), null).getFirst();
+  }
+}

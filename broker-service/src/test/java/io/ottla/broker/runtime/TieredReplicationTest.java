@@ -1,0 +1,328 @@
+package io.ottla.broker.runtime;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.awaitility.Awaitility.await;
+
+import io.ottla.broker.log.PartitionLog;
+import io.ottla.broker.log.TransactionalLogs;
+import io.ottla.broker.log.guard.GuardMatch;
+import io.ottla.broker.partition.AppendOutcome;
+import io.ottla.broker.partition.GuardOptions;
+import io.ottla.broker.partition.GuardedOutcome;
+import io.ottla.broker.partition.LocalReplica;
+import io.ottla.common.error.ErrorCode;
+import io.ottla.common.error.OttlaException;
+import io.ottla.common.id.TopicIdPartition;
+import io.ottla.common.metadata.ConfigResource;
+import io.ottla.common.metadata.MetadataRecord.RemoteRecord;
+import io.ottla.common.metadata.remote.RemoteLog;
+import io.ottla.common.metadata.remote.RemoteTopic;
+import io.ottla.common.metadata.settings.RemoteConfigs;
+import io.ottla.common.metadata.settings.TopicConfigs;
+import io.ottla.common.record.BatchBuilder;
+import io.ottla.common.record.TransactionMarker;
+import io.ottla.common.record.WriteGuard;
+import io.ottla.common.wire.admin.CommitRemoteLogsRequest;
+import io.ottla.common.wire.admin.CommitRemoteLogsResponse;
+import io.ottla.common.wire.admin.CommitRemoteLogsResponse.Result;
+import io.ottla.common.wire.replica.FetchRequest;
+import io.ottla.common.wire.replica.ReplicaStatusResponse;
+import java.time.Duration;
+import java.util.List;
+import java.util.Objects;
+import java.util.UUID;
+import java.util.concurrent.CompletableFuture;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+
+/** The replicas of a tiered partition. The tests commit its remote log themselves, so there is no bucket. */
+class TieredReplicationTest extends SteppedBrokers {
+  private static final int RECORDS = 20;
+  private static final int SETTLE_MS = 20 * STEP_MS;
+
+  private final long startMs = System.currentTimeMillis();
+  private TopicIdPartition id = new TopicIdPartition(new UUID(0, 1), 0);
+
+  /** Creates a topic on brokers 1 and 2 whose committed records have expired locally and have idempotency keys. */
+  @BeforeEach
+  void createTopic() {
+    id = new TopicIdPartition(log.create("orders", 1, 1, 2), 0);
+    set(ConfigResource.topic("orders"), RemoteConfigs.LOCAL_RETENTION_MS, 1);
+    set(ConfigResource.topic("orders"), TopicConfigs.MIN_INSYNC_REPLICAS, 1);
+    IntStream.range(0, RECORDS).forEach(this::write);
+    run(SETTLE_MS);
+  }
+
+  private void enableTiering() {
+    log.add(new RemoteRecord.Topic(id.topicId(), RemoteTopic.Kind.TIERED, log.end(), log.end(), List.of()));
+    publish();
+  }
+
+  private void upload(long start, long end) {
+    if (log.image().remote().tiered(id) == null) {
+      enableTiering();
+    }
+    commit(new RemoteLog(remote().generation(), "manifest", start, end, local(leader()).epochOf(end - 1), 1));
+  }
+
+  private void commit(RemoteLog committed) {
+    log.add(new RemoteRecord.Log(id.topicId(), 0, committed));
+    publish();
+  }
+
+  private RemoteLog remote() {
+    return Objects.requireNonNull(log.image().remote().tiered(id));
+  }
+
+  private int leader() {
+    return state(id.topicId(), 0).leader();
+  }
+
+  private LocalReplica replica(int broker) {
+    return replica(broker, id.topicId(), 0);
+  }
+
+  private PartitionLog local(int broker) {
+    return replica(broker).log();
+  }
+
+  private void retain(int broker) {
+    broker(broker).manager.maintenance().runOnce();
+  }
+
+  private WriteGuard.Key key(int number) {
+    return new WriteGuard.Key(new UUID(5, number), startMs, 1, number, 0, 1, false);
+  }
+
+  private CompletableFuture<GuardedOutcome> write(int number) {
+    BatchBuilder batch = new BatchBuilder(0);
+    batch.guard(key(number));
+    batch.add(startMs - 3_600_000, null, new byte[100], List.of());
+    return broker(leader()).manager.appendGuarded(id, batch.build(),
+        new GuardOptions(GuardOptions.ANY_OFFSET, false, 1),
+        60_000);
+  }
+
+  private boolean knowsKey(int broker, int number) {
+    return local(broker).guards().match(key(number), 1) instanceof GuardMatch.Duplicate;
+  }
+
+  private CompletableFuture<Long> deleteRecords(long offset) {
+    return Objects.requireNonNull(broker(leader()).manager.direct(id)).deleteRecords(offset, 60_000);
+  }
+
+  /** Lets the controller respond to the leader's next commit, and returns the commit's log. */
+  private CompletableFuture<RemoteLog> respondToCommit(Result result) {
+    CompletableFuture<RemoteLog> sent = new CompletableFuture<>();
+    broker(leader()).adminResponses.add(request -> {
+      CommitRemoteLogsRequest.Commit commit = ((CommitRemoteLogsRequest) request).commits().getFirst();
+      assertThat(commit.type()).isEqualTo(CommitRemoteLogsRequest.Type.START);
+      sent.complete(commit.log());
+      return new CommitRemoteLogsResponse(List.of(result), 0);
+    });
+    return sent;
+  }
+
+  private static void assertFails(CompletableFuture<?> result, ErrorCode code) {
+    assertThatThrownBy(result::join).cause()
+        .isInstanceOfSatisfying(OttlaException.class, e -> assertThat(e.code()).isEqualTo(code));
+  }
+
+  @Test
+  void aSegmentStaysUntilAllItsRecordsAreUploadedEvenBeyondTheRetentionTime() {
+    set(ConfigResource.topic("orders"), TopicConfigs.RETENTION_MS, 1);
+    upload(0, RECORDS - 1);
+    retain(1);
+    assertThat(local(1).logStartOffset()).isZero();
+
+    upload(0, RECORDS);
+    retain(1);
+    assertThat(local(1).logStartOffset()).isEqualTo(RECORDS);
+    assertThat(local(1).sizeInBytes()).as("the idle active segment has left the disk").isZero();
+    assertThat(replica(1).snapshot().logStartOffset()).isZero();
+    CompletableFuture<AppendOutcome> appended = append(id.topicId(), 0);
+    run(SETTLE_MS);
+    assertThat(((AppendOutcome.Ok) appended.join()).logStartOffset()).isZero();
+  }
+
+  @Test
+  void aFollowerKeepsItsOwnLocalStartAndStillJoinsTheIsrAndWaitsInItsFetch() {
+    upload(0, RECORDS);
+    retain(1);
+    run(SETTLE_MS);
+    assertThat(local(2).logStartOffset()).isZero();
+    assertThat(List.of(1, 2)).extracting(broker -> {
+      ReplicaStatusResponse.Replica status = broker(broker).manager.status(true).replicas().getFirst();
+      return List.of(status.logStartOffset(), Objects.requireNonNull(status.digestStartOffset()), status.digest());
+    }).containsOnly(List.of(0L, (long) RECORDS, "0"));
+
+    changeIsr(id.topicId(), 1, 1);
+    write(RECORDS);
+    run(SETTLE_MS);
+    assertThat(Objects.requireNonNull(replica(1).core().leader()).maximalIsr()).contains(2);
+    FetchRequest idle = Objects.requireNonNull(rounds(2, 1).next(nowMs));
+    assertThat(send(1, idle, 0).join().header().partitions()).isEmpty();
+  }
+
+  @Test
+  void aNewReplicaCopiesOnlyTheTailAndRecognizesTheRetriesOfUploadedRecords() {
+    upload(0, 15);
+    addReplica(id.topicId(), 3);
+    assertThat(progress(1).bytes()).isEqualTo(local(1).sizeInBytes() / 4);
+    run(SETTLE_MS);
+    assertThat(local(3).logStartOffset()).isEqualTo(15);
+    assertThat(replica(3).logStart()).isZero();
+
+    changeIsr(id.topicId(), 3, 3);
+    CompletableFuture<GuardedOutcome> retry = write(2);
+    run(SETTLE_MS);
+    assertThat(((GuardedOutcome.WithWindow) retry.join()).outcome()).isInstanceOfSatisfying(GuardedOutcome.Known.class,
+        known -> assertThat(known.runs().getFirst().baseOffset()).isEqualTo(2));
+    assertThat(local(3).logEndOffset()).isEqualTo(RECORDS);
+  }
+
+  @Test
+  void aNewReplicaHidesATransactionThatSpansTheRemoteEndAndWasAborted() {
+    PartitionLog source = local(1);
+    source.appender().appendAsLeader(TransactionalLogs.batch(7, 0, 0, "a=1"), 0, startMs);
+    source.appender().appendAsLeader(TransactionalLogs.batch(7, 0, 1, "b=1"), 0, startMs);
+    source.appender().appendMarker(new TransactionMarker(7, (short) 0, 0, 1, false), 0, startMs);
+    replica(1).flush();
+    run(SETTLE_MS);
+    upload(0, RECORDS + 1);
+    addReplica(id.topicId(), 3);
+    run(SETTLE_MS);
+
+    assertThat(local(3).logStartOffset()).isEqualTo(RECORDS + 1);
+    assertThat(local(3).lastStableOffset(replica(3).highWatermark())).isEqualTo(RECORDS + 3);
+    assertThat(TransactionalLogs.readCommitted(local(3), RECORDS + 1, RECORDS + 3, 1_000)).isEmpty();
+  }
+
+  @Test
+  void keysOutliveLocalRetentionAndARestartButNotTheirRecords() throws Exception {
+    upload(0, RECORDS);
+    retain(2);
+    stop(2);
+    changeIsr(id.topicId(), 1, 1);
+    restart(2);
+    assertThat(local(2).logStartOffset()).isEqualTo(RECORDS);
+    assertThat(knowsKey(2, 0)).isTrue();
+
+    commit(remote().startingAt(5));
+    retain(2);
+    assertThat(knowsKey(2, 4)).isFalse();
+    assertThat(knowsKey(2, 5)).isTrue();
+
+    log.add(new RemoteRecord.Disable(id.topicId()));
+    publish();
+    assertThat(knowsKey(2, 5)).isFalse();
+    assertThat(replica(2).logStart()).isEqualTo(RECORDS);
+  }
+
+  @Test
+  void aFollowerWithACorruptKeyFileCopiesTheKeysAgainEvenAfterAnotherRestart() throws Exception {
+    upload(0, RECORDS);
+    retain(2);
+    changeIsr(id.topicId(), 1, 1);
+    stop(2);
+    Objects.requireNonNull(disks.get(2)).rot(id, "request-markers", 3);
+    restart(2);
+    stop(2);
+    restart(2);
+    assertThat(knowsKey(2, 0)).isFalse();
+    assertThat(local(2).guards().windowMs(System.currentTimeMillis())).isLessThan(Duration.ofHours(1).toMillis());
+
+    run(SETTLE_MS);
+    assertThat(knowsKey(2, 0)).isTrue();
+    assertThat(local(2).guards().hasLostKeys()).isFalse();
+  }
+
+  /** KAFKA-15241: the new leader has the remote end offset, but its record before that offset is from another epoch. */
+  @Test
+  void anUncleanLeaderWithAnotherEpochAtTheRemoteEndResetsItsLog() throws Exception {
+    stop(2);
+    IntStream.range(100, 110).forEach(this::write);
+    changeIsr(id.topicId(), 2, 2);
+    stop(1);
+    start(2);
+    IntStream.range(200, 205).forEach(this::write);
+    upload(0, RECORDS + 5);
+    stop(2);
+    changeIsr(id.topicId(), 1, 1);
+    start(1);
+
+    assertThat(local(1).logStartOffset()).isEqualTo(RECORDS + 5);
+    assertThat(replica(1).snapshot()).isEqualTo(
+        new LocalReplica.Snapshot("LEADER", 2, 0, RECORDS + 5, RECORDS + 5, RECORDS + 5));
+  }
+
+  @Test
+  void theEmptyReplicasOfARestoredPartitionContinueAtTheRemoteEnd() {
+    UUID restored = log.create("restored", 1, 1, 2, 3);
+    log.add(new RemoteRecord.Topic(restored, RemoteTopic.Kind.TIERED, 1, 1, List.of()),
+        new RemoteRecord.Log(restored, 0, new RemoteLog(1, "manifest", 7, 500, 0, 1)));
+    publish();
+    CompletableFuture<AppendOutcome> appended = append(restored, 0);
+    run(SETTLE_MS);
+
+    assertThat(appended).isCompletedWithValue(new AppendOutcome.Ok(500, 0, 7));
+    assertThat(end(3, restored)).isEqualTo(501);
+  }
+
+  /** Redpanda #27952: deleted records returned. */
+  @Test
+  void aDeletionCompletesAfterItsCommitAndOutlastsAFailoverAndTheEndOfTiering() {
+    upload(0, 10);
+    CompletableFuture<RemoteLog> sent = respondToCommit(Result.ACCEPTED);
+    CompletableFuture<Long> deleted = deleteRecords(5);
+    await().pollInterval(Duration.ofMillis(5)).until(() -> local(1).logStartOffset() == 5);
+    run(SETTLE_MS);
+    assertThat(deleted).as("the leader still serves the records").isNotDone();
+
+    commit(sent.join());
+    assertThat(replica(2).logStart()).isEqualTo(5);
+    run(SETTLE_MS);
+    assertThat(deleted).isCompletedWithValue(5L);
+    assertThat(deleteRecords(3)).as("the start only rises").isCompletedWithValue(5L);
+
+    log.add(new RemoteRecord.Disable(id.topicId()));
+    changeIsr(id.topicId(), 2, 2);
+    assertThat(replica(2).logStart()).isEqualTo(5);
+  }
+
+  @Test
+  void aDeletionThatTheControllerHasNotCommittedDeletesNothing() {
+    upload(0, 10);
+    assertFails(deleteRecords(15), ErrorCode.CONTROLLER_NOT_AVAILABLE);
+    respondToCommit(new Result(ErrorCode.FENCED_LEADER_EPOCH, "outdated"));
+    assertFails(deleteRecords(15), ErrorCode.NOT_LEADER);
+
+    assertThat(local(1).logStartOffset()).isZero();
+  }
+
+  @Test
+  void aFollowerAdoptsADeletionFromBeforeTiering() {
+    changeIsr(id.topicId(), 1, 1);
+    assertThat(deleteRecords(5)).isCompletedWithValue(5L);
+    enableTiering();
+    run(SETTLE_MS);
+
+    assertThat(replica(2).logStart()).isEqualTo(5);
+  }
+
+  @Test
+  void nothingIsDeletedWhileTheRemoteLogIsUnverified() {
+    upload(0, RECORDS);
+    log.add(new RemoteRecord.Topic(id.topicId(), RemoteTopic.Kind.TIERED, log.end(), remote().generation(), List.of()));
+    publish();
+    retain(1);
+    addReplica(id.topicId(), 3);
+    run(SETTLE_MS);
+
+    assertThat(List.of(1, 3)).allMatch(broker -> local(broker).logStartOffset() == 0);
+    assertThatThrownBy(() -> deleteRecords(5)).isInstanceOfSatisfying(OttlaException.class,
+        e -> assertThat(e.code()).isEqualTo(ErrorCode.REMOTE_STORAGE_UNAVAILABLE));
+  }
+}
