@@ -12,6 +12,7 @@ import io.ottla.broker.remote.format.Page;
 import io.ottla.broker.remote.format.PageEntry;
 import io.ottla.broker.remote.format.RemoteFormatException;
 import io.ottla.broker.remote.format.RemoteObject;
+import io.ottla.common.metadata.remote.RemoteLog;
 import java.util.Collections;
 import java.util.Iterator;
 import java.util.LinkedHashMap;
@@ -36,7 +37,13 @@ public final class Manifests {
   private static final int MAX_LISTINGS = 3;
 
   /** A manifest that is in the bucket. */
-  public record Stored(String key, Manifest manifest) {}
+  public record Stored(String key, Manifest manifest) {
+    /** Returns the metadata that commits this manifest. */
+    public RemoteLog toLog(long generation) {
+      return new RemoteLog(generation, key, manifest.startOffset(), manifest.endOffset(), manifest.lastEpoch(),
+          manifest.bytes());
+    }
+  }
 
   private record Cached(Record value, long heapBytes) {}
 
