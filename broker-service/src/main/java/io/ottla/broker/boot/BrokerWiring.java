@@ -48,7 +48,8 @@ import org.springframework.core.env.Environment;
 @Import({RemoteStatusWiring.class,
     ClientApiWiring.class, MonitorWiring.class, BrokerHealthWiring.class, ResilienceWiring.class,
     KafkaWiring.class, AdminWiring.class, RecordWiring.class, GroupWiring.class, QueueWiring.class,
-    TransactionWiring.class, RemoteStorageWiring.class, RemoteStoreWiring.class})
+    TransactionWiring.class, RemoteStorageWiring.class, RemoteStoreWiring.class,
+    RemoteUploadWiring.class})
 public class BrokerWiring {
   @Bean
   MonotonicClock monotonicClock() {

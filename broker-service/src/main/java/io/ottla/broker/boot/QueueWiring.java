@@ -26,6 +26,7 @@ import io.ottla.broker.queue.webhook.Destinations;
 import io.ottla.broker.queue.webhook.WebhookClient;
 import io.ottla.broker.records.ClusterRecordGateway;
 import io.ottla.broker.records.decode.Decodings;
+import io.ottla.broker.remote.upload.RemoteUploads;
 import io.ottla.broker.runtime.BrokerView;
 import io.ottla.broker.security.Access;
 import io.ottla.common.memory.MemoryBudget;
@@ -33,9 +34,12 @@ import io.ottla.common.metadata.InternalTopic;
 import io.ottla.common.random.RandomSource;
 import io.ottla.common.stream.StreamLoop;
 import io.ottla.common.time.MonotonicClock;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.LongAdder;
+import org.springframework.beans.factory.ObjectProvider;
 import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Configuration;
 
@@ -83,8 +87,13 @@ class QueueWiring {
   }
 
   @Bean(initMethod = "start")
-  RefreshLoop holdMetrics(MeterRegistry meters, BrokerNode node) {
-    return new RefreshLoop("hold", new HoldMetrics(meters, node::heldReplicas)::refresh);
+  RefreshLoop holdMetrics(MeterRegistry meters, BrokerNode node, ObjectProvider<RemoteUploads> uploads) {
+    RemoteUploads tiered = uploads.getIfAvailable();
+    return new RefreshLoop("hold", new HoldMetrics(meters, () -> {
+      Map<String, Long> held = new HashMap<>(node.heldReplicas());
+      held.putAll(tiered == null ? Map.of() : tiered.heldPartitions());
+      return held;
+    })::refresh);
   }
 
   @Bean(initMethod = "start")

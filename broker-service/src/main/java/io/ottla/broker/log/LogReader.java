@@ -46,6 +46,12 @@ public final class LogReader {
         snapshot -> locate(snapshot, startOffset, maxBytes, upTo));
   }
 
+  /** Returns the base offset of the active segment, at which the closed segments end. */
+  public long activeSegmentOffset() {
+    LogView view = segments.view();
+    return view.segments().length == 0 ? view.logEndOffset() : view.active().baseOffset();
+  }
+
   /** Returns the size of the batches from the one that contains this offset, or the log start offset, to the end. */
   public long bytesFrom(long offset) {
     return segments.reading("cannot read at offset " + offset, view -> {

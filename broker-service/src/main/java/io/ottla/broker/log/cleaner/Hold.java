@@ -22,7 +22,7 @@ public record Hold(long offset, long graceMs) {
   private static final long MAX_STEP_MS = 3_600_000;
 
   /** Returns the age limit for the records below an offset, given the limit without a hold. */
-  long maxAgeMs(long endOffset, long usualMs) {
+  public long maxAgeMs(long endOffset, long usualMs) {
     return endOffset <= offset ? usualMs : usualMs + Math.min(graceMs, Long.MAX_VALUE - usualMs);
   }
 

@@ -19,7 +19,7 @@ public final class ObjectKeys {
   private static final Pattern KEY = Pattern.compile("([^/[:cntrl:]]{1,255})"
       + "/([0-9a-f]{8}(?:-[0-9a-f]{4}){3}-[0-9a-f]{12})/(\\d{1,9})/(copy/)?([^/]+)");
   private static final String TAIL = "-(\\d{1,18})-[0-9a-f]{16}";
-  private static final Pattern DATA = Pattern.compile("\\d{20}-(\\d{1,10})" + TAIL + "\\.(log|meta)");
+  private static final Pattern DATA = Pattern.compile("(00\\d{18})-(\\d{1,10})" + TAIL + "\\.(log|meta)");
   private static final Pattern JSON = Pattern.compile("(manifest|page)-(\\d{1,10})-(\\d{1,18})" + TAIL + "\\.json");
 
   private ObjectKeys() {
@@ -36,7 +36,7 @@ public final class ObjectKeys {
    * A parsed key.
    *
    * @param copy whether the object belongs to the copy of a compacted partition
-   * @param number the number of the manifest that the key belongs to, or 0 for a data object
+   * @param number the number of the manifest that the key belongs to, or the base offset of a data object
    */
   public record Name(String key, String clusterId, TopicIdPartition partition, boolean copy, Type type, int leaderEpoch,
       long number, long generation) {
@@ -99,7 +99,7 @@ public final class ObjectKeys {
     }
     Matcher data = DATA.matcher(path.group(5));
     if (data.matches()) {
-      return name(path, data.group(3), data.group(1), "0", data.group(2));
+      return name(path, data.group(4), data.group(2), data.group(1), data.group(3));
     }
     Matcher json = JSON.matcher(path.group(5));
     return json.matches() ? name(path, json.group(1), json.group(2), json.group(3), json.group(4)) : null;

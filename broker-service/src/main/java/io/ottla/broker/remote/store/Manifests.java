@@ -19,6 +19,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.NavigableSet;
 import java.util.TreeSet;
+import java.util.function.Consumer;
 import java.util.function.LongSupplier;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
@@ -96,13 +97,21 @@ public final class Manifests {
   /** Stores a manifest under a new key. If it lists too many objects, the oldest ones first move to new pages. */
   public Stored write(String directory, int leaderEpoch, long number, long generation, Manifest manifest,
       LongSupplier random) {
+    return write(directory, leaderEpoch, number, generation, manifest, random, _ -> {});
+  }
+
+  /** @param attempted receives each key before its PUT, so that the caller can delete the objects of a failure */
+  public Stored write(String directory, int leaderEpoch, long number, long generation, Manifest manifest,
+      LongSupplier random, Consumer<String> attempted) {
     Manifest paged = manifest;
     while (paged.objects().size() > pageObjects) {
       String key = ObjectKeys.page(directory, leaderEpoch, number, generation, random.getAsLong());
+      attempted.accept(key);
       put(key, new Page(paged.objects().subList(0, pageObjects)));
       paged = paged.withPage(key, pageObjects);
     }
     String key = ObjectKeys.manifest(directory, leaderEpoch, number, generation, random.getAsLong());
+    attempted.accept(key);
     put(key, paged);
     return new Stored(key, paged);
   }

@@ -2,6 +2,7 @@ package io.ottla.broker.remote.store;
 
 import io.ottla.broker.lifecycle.ControllerCalls;
 import io.ottla.broker.runtime.BrokerView;
+import io.ottla.common.error.ErrorCode;
 import io.ottla.common.process.NodeThreads;
 import io.ottla.common.wire.admin.CommitRemoteLogsRequest;
 import io.ottla.common.wire.admin.CommitRemoteLogsRequest.Commit;
@@ -87,8 +88,7 @@ public final class RemoteCommits {
       CommitRemoteLogsResponse response =
           controllers.get().administer(new CommitRemoteLogsRequest(view.brokerId(), view.brokerEpoch(), commits), null);
       if (view.awaitIndex(response.metadataIndex(), IMAGE_TIMEOUT)) {
-        return response.results().stream().map(result -> result.error() == null ? Outcome.COMMITTED
-            : new Outcome(Kind.REJECTED, "The controller rejected the commit: " + result.message())).toList();
+        return response.results().stream().map(RemoteCommits::outcomeOf).toList();
       }
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
@@ -97,5 +97,12 @@ public final class RemoteCommits {
       problem = "The commit at the controller failed: " + e.getMessage();
     }
     return Collections.nCopies(commits.size(), new Outcome(Kind.UNKNOWN, problem));
+  }
+
+  private static Outcome outcomeOf(CommitRemoteLogsResponse.Result result) {
+    // Brokers with different URLs are the only cause that can disappear, after which the same commit is accepted.
+    return result.error() == null ? Outcome.COMMITTED
+        : new Outcome(result.error() == ErrorCode.INVALID_CONFIG ? Kind.UNKNOWN : Kind.REJECTED,
+            "The controller rejected the commit: " + result.message());
   }
 }

@@ -1,0 +1,20 @@
+package io.ottla.broker.remote.upload;
+
+import io.ottla.broker.log.PartitionLog;
+import io.ottla.broker.partition.LeaderOffsets;
+
+/** A leader's log, and its offsets at one moment. */
+record Leader(PartitionLog log, LeaderOffsets offsets) {
+  int epoch() {
+    return offsets.leaderEpoch();
+  }
+
+  long stableEnd() {
+    return offsets.lastStableOffset();
+  }
+
+  /** Returns whether the high watermark has reached the records of this epoch, and so includes all earlier commits. */
+  boolean hasCaughtUp() {
+    return offsets.highWatermark() >= log.logEndOffset() || log.epochOf(offsets.highWatermark()) >= epoch();
+  }
+}
