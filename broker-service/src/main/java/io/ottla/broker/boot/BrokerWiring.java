@@ -45,7 +45,7 @@ import org.springframework.core.env.Environment;
  * top of the gateways. Requires a {@link NodeConfig} bean.
  */
 @Configuration(proxyBeanMethods = false)
-@Import({RemoteStatusWiring.class,
+@Import({RemoteCopyWiring.class, RemoteStatusWiring.class,
     ClientApiWiring.class, MonitorWiring.class, BrokerHealthWiring.class, ResilienceWiring.class,
     KafkaWiring.class, AdminWiring.class, RecordWiring.class, GroupWiring.class, QueueWiring.class,
     TransactionWiring.class, RemoteStorageWiring.class, RemoteStoreWiring.class,

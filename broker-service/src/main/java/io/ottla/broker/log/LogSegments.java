@@ -41,6 +41,7 @@ public final class LogSegments {
   private volatile long recoveryPoint;
   private volatile @Nullable Throwable failure;
   private volatile boolean closed;
+  private long swaps;
 
   /** Takes ownership of the segments in {@code view}, which must already be flushed. */
   LogSegments(PartitionDirectory directory, LogView view, LogConfig config, Journal journal) {
@@ -346,7 +347,13 @@ public final class LogSegments {
       view = before.replaced(at, group.old().size(), group.fresh());
     }
     group.old().forEach(retired::add);
+    swaps++;
     return true;
+  }
+
+  /** Returns how often {@link #replace} has changed the log since it was opened. */
+  public long swaps() {
+    return swaps;
   }
 
   // ---- deletion, closing and failure

@@ -175,7 +175,7 @@ public final class LogCleaner implements AutoCloseable {
   }
 
   private static boolean isUsable(LocalReplica replica) {
-    return replica.serves() && !replica.log().hasFailed();
+    return replica.serves() && !replica.log().hasFailed() && !replica.isDownloading();
   }
 
   /** Checks each log, and returns the holds of those that are due. Only these holds are queried. */

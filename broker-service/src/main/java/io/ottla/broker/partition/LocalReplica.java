@@ -18,6 +18,7 @@ import io.ottla.common.error.ErrorCode;
 import io.ottla.common.error.OttlaException;
 import io.ottla.common.id.TopicIdPartition;
 import io.ottla.common.metadata.remote.RemoteLog;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Consumer;
 import java.util.function.LongPredicate;
 import java.util.function.Supplier;
@@ -74,6 +75,7 @@ public final class LocalReplica {
   private volatile boolean idle;
   /** Until when this follower counts as having consumers. Guarded by the lock. */
   private long readersUntilMs = Long.MIN_VALUE;
+  private final AtomicInteger removalHolds = new AtomicInteger();
 
   /** Creates a replica that has no role until {@link #apply} is called. */
   public LocalReplica(TopicIdPartition id, String topic, LogDir dir, PartitionLog log, PartitionReplica core,
@@ -339,10 +341,17 @@ public final class LocalReplica {
   /** See {@link PartitionReplica#advanceRemovalHorizon}. A leader reports the new horizon to its followers. */
   public void advanceRemovalHorizon(long absenceMs) {
     lock.run(() -> {
-      if (serves() && !roleUnknown && core.advanceRemovalHorizon(context.clock().millis(), absenceMs)) {
+      if (serves() && !roleUnknown && removalHolds.get() == 0
+          && core.advanceRemovalHorizon(context.clock().millis(), absenceMs)) {
         waiters.wakeFetchesSoon();
       }
     });
+  }
+
+  /** Stops the removal horizon until the returned action has run. */
+  Runnable holdRemovals() {
+    lock.run(removalHolds::incrementAndGet);
+    return removalHolds::decrementAndGet;
   }
 
   // ---- failure and shutdown
@@ -401,6 +410,12 @@ public final class LocalReplica {
   public @Nullable RemoteLog remote() {
     PartitionView view = applied;
     return view == null ? null : view.remote();
+  }
+
+  /** See {@link PartitionView#downloading}. Such a replica serves no clients, and is not compacted. Takes no lock. */
+  public boolean isDownloading() {
+    PartitionView view = applied;
+    return view != null && view.downloading();
   }
 
   /** See {@link PartitionView#uploadedEnd}. Takes no lock. */
@@ -516,6 +531,7 @@ public final class LocalReplica {
     FollowerReplica follower = follower();
     return follower != null && follower.leaderEpoch() >= deferredLeaderEpoch && isInSync(follower.view())
         && context.session().leaseValid() && context.brokers().isResponding(follower.leader()) && !dir.isHung()
+        && !isDownloading()
             ? follower
             : null;
   }
@@ -542,6 +558,10 @@ public final class LocalReplica {
     if (leader == null) {
       throw new OttlaException(ErrorCode.NOT_LEADER,
           "broker " + context.session().brokerId() + " does not lead " + id);
+    }
+    if (isDownloading()) {
+      throw ErrorCode.LEADER_NOT_AVAILABLE.exception("The leader of " + topic + "-" + id.partition()
+          + " is still downloading the restored records. `ottla storage status` shows the errors of the download.");
     }
     return leader;
   }

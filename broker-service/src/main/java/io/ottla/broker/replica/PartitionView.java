@@ -19,8 +19,14 @@ import io.ottla.common.metadata.PartitionState;
  * @param minIsr the effective minimum number of in-sync replicas
  * @param remote the partition's log in the bucket, or null if the partition is not tiered
  * @param remoteVerified false after a quorum recovery, until the leader has compared {@code remote} with the bucket
+ * @param downloading whether the partition is restored from a copy and does not have all its records yet
  */
-public record PartitionView(PartitionState state, int minIsr, @Nullable RemoteLog remote, boolean remoteVerified) {
+public record PartitionView(PartitionState state, int minIsr, @Nullable RemoteLog remote, boolean remoteVerified,
+    boolean downloading) {
+  public PartitionView(PartitionState state, int minIsr, @Nullable RemoteLog remote, boolean remoteVerified) {
+    this(state, minIsr, remote, remoteVerified, false);
+  }
+
   /** Creates the view of a partition that is not tiered. */
   public PartitionView(PartitionState state, int minIsr) {
     this(state, minIsr, null, true);
@@ -30,7 +36,7 @@ public record PartitionView(PartitionState state, int minIsr, @Nullable RemoteLo
     RemoteTopic remote = image.remote().topic(topic.id());
     return new PartitionView(state, image.effectiveMinIsr(topic, state),
         image.remote().tiered(new TopicIdPartition(topic.id(), partition)),
-        remote == null || remote.isVerified(partition));
+        remote == null || remote.isVerified(partition), remote != null && remote.download(partition) != null);
   }
 
   /** Returns the log start offset that clients see at a replica whose local log starts at {@code localStart}. */

@@ -206,7 +206,9 @@ final class GuardedCluster {
 
     void applyMetadata() {
       image = metadata.image();
-      replica.apply(new PartitionView(image.partition(id.topicId(), 0).orElseThrow(), 2));
+      PartitionView view = PartitionView.of(image, image.topic(id.topicId()).orElseThrow(), 0,
+          image.partition(id.topicId(), 0).orElseThrow());
+      replica.apply(new PartitionView(view.state(), 2, view.remote(), view.remoteVerified(), view.downloading()));
     }
 
     /** Fetches once from the leader that this broker knows, and flushes. */

@@ -1,0 +1,71 @@
+package io.ottla.broker.remote.copy;
+
+import io.ottla.broker.remote.bucket.Bucket;
+import io.ottla.broker.remote.bucket.BucketException;
+import io.ottla.broker.remote.bucket.BucketException.Reason;
+import io.ottla.broker.remote.bucket.Content;
+import io.ottla.broker.remote.bucket.RateLimit;
+import io.ottla.broker.remote.format.ObjectMeta;
+import io.ottla.broker.remote.format.ObjectMetaBuilder.Built;
+import io.ottla.broker.remote.format.RemoteObject;
+import io.ottla.broker.remote.status.RemoteStatus;
+import io.ottla.broker.remote.status.RemoteStatus.Counter;
+import io.ottla.broker.remote.store.Manifests;
+import java.io.ByteArrayInputStream;
+import java.nio.ByteBuffer;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Transfers the objects of copies, which are small enough to be held in memory. Thread-safe.
+ *
+ * @param fullBytes the size from which an object takes no further batch
+ */
+public record CopyObjects(Bucket bucket, Manifests manifests, RateLimit uploads, RateLimit downloads,
+    RemoteStatus status, int fullBytes) {
+  public static final int FULL_BYTES = 4 * 1024 * 1024;
+  /** Exceeds a full object with the largest batch, so that a manifest cannot make the broker exhaust its heap. */
+  private static final int MAX_BYTES = 128 * 1024 * 1024;
+
+  void put(Built built, ByteBuffer batches) {
+    int size = batches.limit();
+    bucket.put(built.object().key(), uploads.limit(
+        Content.of(size, () -> new ByteArrayInputStream(batches.array(), batches.arrayOffset(), size))));
+    bucket.put(built.object().metaKey(), Content.of(built.meta().encode()));
+    status.add(Counter.UPLOADED_BYTES, size);
+  }
+
+  /** Downloads an object and verifies its checksums. */
+  ByteBuffer get(RemoteObject object) {
+    if (object.size() > MAX_BYTES) {
+      throw corrupt(object, "it has " + object.size() + " bytes");
+    }
+    ObjectMeta meta = manifests.meta(object);
+    downloads.acquire(object.size());
+    ByteBuffer batches = ByteBuffer.wrap(bucket.read(object.key(), 0, (int) object.size()));
+    status.add(Counter.DOWNLOADED_BYTES, object.size());
+    for (int chunk = 0; chunk < meta.chunks(); chunk++) {
+      if (!meta.isValid(chunk, batches.slice(chunk * meta.chunkBytes(), meta.chunkLength(chunk)))) {
+        throw corrupt(object, "the checksum of chunk " + chunk + " does not match");
+      }
+    }
+    return batches;
+  }
+
+  /** Returns the result of a read, or null if the object is missing or corrupt. */
+  static <T> @Nullable T ifIntact(Supplier<T> read) {
+    try {
+      return read.get();
+    } catch (BucketException e) {
+      if (e.reason() != Reason.MISSING && e.reason() != Reason.CORRUPT) {
+        throw e;
+      }
+      return null;
+    }
+  }
+
+  BucketException corrupt(RemoteObject object, String problem) {
+    status.add(Counter.CORRUPT_OBJECTS, 1);
+    return new BucketException(Reason.CORRUPT, "The object " + object.key() + " is corrupt: " + problem + ".");
+  }
+}

@@ -1,0 +1,182 @@
+package io.ottla.broker.remote.copy;
+
+import static io.ottla.broker.remote.copy.CopiedPartition.DELETE_DELAY_MS;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.ottla.broker.log.Batches;
+import io.ottla.broker.partition.AppendOutcome;
+import io.ottla.broker.partition.CompactedReplicas;
+import io.ottla.broker.partition.Isolation;
+import io.ottla.broker.partition.OffsetSpec;
+import io.ottla.broker.partition.Partition;
+import io.ottla.broker.partition.ReadOutcome;
+import io.ottla.broker.partition.ReplicaChoice;
+import io.ottla.common.error.ErrorCode;
+import io.ottla.common.memory.HeldMemory;
+import io.ottla.common.metadata.MetadataRecord.RemoteRecord;
+import io.ottla.common.record.Compression;
+import java.util.List;
+import java.util.Map;
+import org.junit.jupiter.api.Test;
+
+class CopyDownloadTest {
+  private final CopiedPartition source = new CopiedPartition();
+
+  private CopiedPartition restored() {
+    source.sync();
+    return source.restored();
+  }
+
+  private void assertRestored(CopiedPartition target) {
+    assertThat(target.view().download()).isNull();
+    for (int broker : CompactedReplicas.BROKERS) {
+      assertThat(target.replicas.records(broker)).isEqualTo(source.copied());
+      assertThat(target.replicas.partition(broker).replica().log().logStartOffset())
+          .isEqualTo(source.view().log().startOffset());
+    }
+    assertThat(target.replicas.write("next=1")).isEqualTo(source.view().log().endOffset());
+  }
+
+  private static ReadOutcome read(Partition partition) {
+    return partition.reads(ReplicaChoice.NEAREST)
+        .read(new OffsetSpec.At(0), Isolation.READ_UNCOMMITTED, 1_000, 0, 0, HeldMemory.unlimited()).join();
+  }
+
+  /** Stops a download after its first two objects. */
+  private static void interrupt(CopiedPartition target) {
+    target.beforeStep(4, () -> target.replicas.elect(2));
+    assertThatThrownBy(target::download).hasMessageContaining("has ended");
+    assertThat(target.replicas.records(2)).isNotEmpty();
+  }
+
+  @Test
+  void aRestoredLogHasTheCommittedRecordsAtTheirOffsetsWithoutProducers() {
+    source.replicas.write("a=1", "b=1");
+    source.replicas.elect(3);
+    source.replicas.end(source.replicas.begin("a=aborted"), false);
+    source.replicas.end(source.replicas.begin("b=2"), true);
+    source.replicas.write("a");
+    CopiedPartition target = restored();
+    target.download();
+    assertThat(target.replicas.records(1)).isEqualTo(Map.of(0L, "a=1", 1L, "b=1", 4L, "b=2", 6L, "a"));
+    assertThat(target.replicas.log().producers().states().entry(2)).isNull();
+    assertRestored(target);
+  }
+
+  @Test
+  void clientsAreRejectedUntilTheDownloadIsCommitted() {
+    source.fill("a", 20);
+    CopiedPartition target = restored();
+    Partition leader = target.replicas.partition(1);
+    target.beforeStep = () -> {
+      assertThat(leader.append(Batches.keyed(Compression.NONE, Batches.NOW, "a=1"), -1, 1_000).getNow(null))
+          .isInstanceOfSatisfying(AppendOutcome.Failed.class,
+              failed -> assertThat(failed.code()).isEqualTo(ErrorCode.LEADER_NOT_AVAILABLE));
+      assertThat(read(leader)).isInstanceOfSatisfying(ReadOutcome.Failed.class,
+          failed -> assertThat(failed.message()).contains("downloading"));
+      assertThat(read(target.replicas.partition(2))).isInstanceOf(ReadOutcome.Failed.class);
+    };
+    target.download();
+    assertThat(read(leader)).isInstanceOf(ReadOutcome.Ok.class);
+    assertThat(read(target.replicas.partition(2))).isInstanceOf(ReadOutcome.Ok.class);
+  }
+
+  @Test
+  void aLogStartInsideABatchIsRestored() {
+    source.fill("a", 10);
+    source.replicas.write("b=deleted", "c=kept");
+    source.replicas.deleteBelow(11);
+    CopiedPartition target = restored();
+    target.download();
+    assertThat(target.replicas.records(1)).isEqualTo(Map.of(11L, "c=kept"));
+    assertRestored(target);
+  }
+
+  @Test
+  void anEmptyLogKeepsAnOffsetThatNoSingleBatchCanSkip() {
+    long offset = 3L * Integer.MAX_VALUE;
+    CopyBatches gap = new CopyBatches(0, 1);
+    gap.skipTo(offset, 0);
+    source.replicas.leader().append(gap.finish());
+    source.replicas.replicate();
+    source.replicas.deleteBelow(offset);
+    CopiedPartition target = restored();
+    target.download();
+    assertThat(target.replicas.log().logStartOffset()).isEqualTo(offset);
+    assertRestored(target);
+  }
+
+  @Test
+  void aNewLeaderContinuesAtItsLogEnd() {
+    source.fill("a", 40);
+    CopiedPartition target = restored();
+    interrupt(target);
+    String first = source.bucket.keys().getFirst();
+    source.bucket.clearRequests();
+    target.download();
+    assertThat(source.bucket.requests()).noneMatch(request -> request.key().equals(first));
+    assertRestored(target);
+  }
+
+  @Test
+  void aDrillContinuesWithASuccessorThatHasTheSamePrefix() {
+    source.fill("a", 40);
+    CopiedPartition target = restored();
+    interrupt(target);
+    source.replicas.write("a35=new");
+    source.replicas.compact();
+    source.sync();
+    source.sweepAfter(DELETE_DELAY_MS);
+    target.download();
+    assertRestored(target);
+  }
+
+  @Test
+  void aDrillFailsRatherThanKeepAValueWhoseTombstoneTheSuccessorLacks() {
+    source.fill("a", 40);
+    CopiedPartition target = restored();
+    interrupt(target);
+    source.replicas.write("a1");
+    source.replicas.compact();
+    source.replicas.compact();
+    source.sync();
+    source.sweepAfter(DELETE_DELAY_MS);
+    assertThatThrownBy(target::download).hasMessageContaining("repeat the restore");
+    assertThat(target.view().download()).isNotNull();
+  }
+
+  @Test
+  void aMissingOrCorruptObjectKeepsThePartitionClosed() {
+    source.fill("a", 20);
+    CopiedPartition target = restored();
+    String first = source.bucket.keys().getFirst();
+    source.bucket.corrupt(first, 7); // the base offset, which a batch's own checksum omits
+    assertThatThrownBy(target::download).hasMessageContaining(first + " is corrupt");
+    source.bucket.remove(first);
+    assertThatThrownBy(target::download).hasMessageContaining(first + " is not in the bucket");
+    assertThat(target.replicas.log().logEndOffset()).isZero();
+    assertThat(target.view().download()).isNotNull();
+  }
+
+  @Test
+  void theSourcesCopyIsDeletedOnlyAfterItsAdoptionAndTheCommitOfAnOwnCopy() {
+    source.fill("a", 20);
+    CopiedPartition target = restored();
+    List<String> ofSource = source.bucket.keys();
+    target.download();
+    target.sync();
+    target.sweepAfter(DELETE_DELAY_MS);
+    assertThat(source.bucket.keys()).containsAll(ofSource);
+
+    CopiedPartition second = source.restored();
+    second.replicas.change(new RemoteRecord.Adoption("source"));
+    second.download();
+    second.sweepAfter(DELETE_DELAY_MS);
+    assertThat(source.bucket.keys()).containsAll(ofSource);
+    second.sync();
+    second.sweepAfter(DELETE_DELAY_MS);
+    assertThat(source.bucket.keys()).allMatch(key -> key.startsWith(second.directory()));
+    assertThat(second.copied()).hasSize(20);
+  }
+}
