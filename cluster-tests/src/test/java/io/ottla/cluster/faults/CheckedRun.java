@@ -174,7 +174,13 @@ public final class CheckedRun {
         .forEach(topic -> await("all replicas of " + topic + " are in sync", () -> cluster.isInSync(topic)));
   }
 
-  List<String> listTopics(Node broker) {
+  public boolean isCompacted(String topic) {
+    String url = cluster.brokers().getFirst().clientUrl() + "/topics/" + topic;
+    return Waiting.until("GET " + url, DEADLINE, () -> cluster.clientHttp().getJson(url, DEADLINE), () -> "")
+        .at("/configs/cleanup.policy").asText().contains("compact");
+  }
+
+  public List<String> listTopics(Node broker) {
     return Waiting.until("the topics at " + broker, DEADLINE, () -> cluster.api(broker).topics(), () -> "");
   }
 

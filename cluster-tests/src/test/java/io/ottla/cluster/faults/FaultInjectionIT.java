@@ -67,6 +67,9 @@ class FaultInjectionIT {
           if (required.kafka()) {
             cluster.withKafka();
           }
+          if (required.bucket()) {
+            cluster.withBucketLink("faults");
+          }
         });
     if (!options.open) {
       Administrator.secure(cluster, directory);

@@ -80,10 +80,7 @@ final class FinalInspection {
 
   /** Each replica compacts its log at a different time, so only the offsets of compacted topics are comparable. */
   private boolean isCompacted(String topic) {
-    return compacted.computeIfAbsent(topic,
-        _ -> cluster.clientHttp()
-            .getJson(cluster.brokers().getFirst().clientUrl() + "/topics/" + topic, CheckedRun.DEADLINE)
-            .at("/configs/cleanup.policy").asText().contains("compact"));
+    return compacted.computeIfAbsent(topic, run::isCompacted);
   }
 
   private void readThroughEveryBroker(String topic) {

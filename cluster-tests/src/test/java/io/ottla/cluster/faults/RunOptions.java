@@ -2,12 +2,14 @@ package io.ottla.cluster.faults;
 
 import io.ottla.cluster.history.Terms;
 import io.ottla.cluster.kit.ClusterHarness;
+import io.ottla.cluster.kit.SeaweedFs;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine;
 import picocli.CommandLine.Command;
@@ -88,7 +90,12 @@ public final class RunOptions {
 
   List<Class<? extends Workload>> workloads() {
     return Implementations.select(Workload.class, workloads).stream()
-        .filter(type -> !open || type != UnauthorizedWorkload.class).toList();
+        .filter(type -> !open || type != UnauthorizedWorkload.class)
+        .filter(type -> !workloads.isEmpty() || SeaweedFs.isAvailable() || !needsBucket(type)).toList();
+  }
+
+  private static boolean needsBucket(Class<? extends Workload> type) {
+    return Stream.of(type.getAnnotationsByType(Workload.Requires.class)).anyMatch(Workload.Requires::bucket);
   }
 
   List<Class<? extends Fault>> faults() {

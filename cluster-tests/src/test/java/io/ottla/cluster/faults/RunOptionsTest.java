@@ -13,7 +13,8 @@ class RunOptionsTest {
         "SAFE_RETRIES", "ATOMIC_WRITES", "STREAMS", "QUEUE", "ORDERED_QUEUE", "UNAUTHORIZED", "WIDE");
     assertThat(options.faults().stream().map(Implementations::name)).contains("KILL", "KILL_LEADER", "KILL_ACTIVE",
         "KILL_MANY", "KILL_ALL", "STOP", "TERM", "RESTART_ALL", "CUT", "LATE", "SLOW_DISK", "DISK_FULL", "FORCE_FAILS",
-        "POWER_CUT", "WIPE", "FAILOVER", "KILL_STREAMS", "WIPE_STREAMS", "REASSIGN_INTERNAL");
+        "POWER_CUT", "WIPE", "FAILOVER", "KILL_STREAMS", "WIPE_STREAMS", "REASSIGN_INTERNAL", "BUCKET_HANGS",
+        "BUCKET_FAILS");
   }
 
   @Test

@@ -19,6 +19,9 @@ public interface Workload extends AutoCloseable {
     /** Whether the brokers need a Kafka listener. */
     boolean kafka() default false;
 
+    /** Whether the brokers need a bucket. Without SeaweedFS, the default run leaves the workload out. */
+    boolean bucket() default false;
+
     /** Whether the workload needs the latest metadata level. It then starts only after a rolling upgrade. */
     boolean latestLevel() default false;
   }

@@ -76,6 +76,8 @@ public final class ClusterHarness implements BeforeEachCallback, AfterEachCallba
   private final String java = ProcessHandle.current().info().command().orElseThrow();
   private Distribution distribution = new Distribution(new Installation(projectRoot()), java);
   private @Nullable String bucketPrefix;
+  private boolean linksBucket;
+  private @Nullable BucketLink bucketLink;
   private @Nullable OrphanGuard guard;
   private @Nullable Path directory;
 
@@ -128,6 +130,31 @@ public final class ClusterHarness implements BeforeEachCallback, AfterEachCallba
   public ClusterHarness withBucket(String prefix) {
     bucketPrefix = prefix;
     return this;
+  }
+
+  /**
+   * Like {@link #withBucket}, but through a {@link #bucketLink}, and with frequent uploads and checkpoints. The
+   * settings are system properties, so that the cluster can start with an older build.
+   */
+  public ClusterHarness withBucketLink(String prefix) {
+    linksBucket = true;
+    return withBucket(prefix);
+  }
+
+  public BucketLink bucketLink() {
+    return Objects.requireNonNull(bucketLink, "the cluster was not started with withBucketLink");
+  }
+
+  private void connectBucket(String prefix) {
+    Map<String, String> bucket = new HashMap<>(SeaweedFs.shared().settings(prefix));
+    if (linksBucket) {
+      bucketLink = new BucketLink(ports.next(), SeaweedFs.shared().address());
+      bucket.putAll(Map.of("remote.storage.s3.endpoint", bucketLink().endpoint(),
+          "remote.log.manager.task.interval.ms", "1000", "remote.storage.checkpoint.interval.ms", "10000"));
+      bucket.forEach((name, value) -> flags.add("-D" + name + "=" + value));
+    } else {
+      bucket.forEach(settings::putIfAbsent);
+    }
   }
 
   public boolean hasSetting(String setting) {
@@ -225,7 +252,7 @@ public final class ClusterHarness implements BeforeEachCallback, AfterEachCallba
   /** Starts all nodes in the given directory, and waits until they are ready. */
   public void start(Path home) throws IOException {
     if (bucketPrefix != null) {
-      SeaweedFs.shared().settings(bucketPrefix).forEach(settings::putIfAbsent);
+      connectBucket(bucketPrefix);
     }
     directory = Files.createDirectories(home);
     if (!open && new DataDirectory(home).secretFiles().isEmpty()) {
@@ -352,6 +379,9 @@ public final class ClusterHarness implements BeforeEachCallback, AfterEachCallba
 
   private void stopEverything() {
     killTogether(nodes);
+    if (bucketLink != null) {
+      bucketLink.close();
+    }
     if (guard != null) {
       guard.close();
     }

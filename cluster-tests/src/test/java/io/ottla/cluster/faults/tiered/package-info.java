@@ -1,0 +1,5 @@
+/** Tiered storage in the fault run. */
+@NullMarked
+package io.ottla.cluster.faults.tiered;
+
+import org.jspecify.annotations.NullMarked;
