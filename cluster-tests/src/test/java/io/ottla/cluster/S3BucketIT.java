@@ -24,6 +24,7 @@ import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import software.amazon.awssdk.core.sync.RequestBody;
 import software.amazon.awssdk.services.s3.S3Client;
 import software.amazon.awssdk.services.s3.model.MultipartUpload;
 
@@ -88,12 +89,29 @@ class S3BucketIT extends BucketContract {
     Content broken = Content.of(9 << 20, () -> new ByteArrayInputStream(new byte[8 << 20]));
     assertThatThrownBy(() -> bucket.put("t/broken", broken)).isInstanceOf(UncheckedIOException.class);
 
+    Waiting.until("the upload is aborted", Duration.ofSeconds(30), () -> unfinishedUploads().isEmpty());
+  }
+
+  @Test
+  void anAbandonedUploadIsAbortedOnceItIsOld() {
+    String key = prefix + "/t/abandoned";
     try (S3Client client = SeaweedFs.shared().client()) {
-      client.createMultipartUpload(create -> create.bucket(SeaweedFs.BUCKET).key(prefix + "/t/recent"));
-      bucket.abortUploads("t/", 0);
-      Waiting.until("only the recent upload remains", Duration.ofSeconds(30),
-          () -> client.listMultipartUploads(list -> list.bucket(SeaweedFs.BUCKET).prefix(prefix)).uploads().stream()
-              .map(MultipartUpload::key).toList().equals(List.of(prefix + "/t/recent")));
+      String id = client.createMultipartUpload(create -> create.bucket(SeaweedFs.BUCKET).key(key)).uploadId();
+      client.uploadPart(part -> part.bucket(SeaweedFs.BUCKET).key(key).uploadId(id).partNumber(1),
+          RequestBody.fromString("part"));
+    }
+
+    bucket.abortUploads("t/", System.currentTimeMillis() - 60_000);
+    bucket.abortUploads("other/", Long.MAX_VALUE);
+    assertThat(unfinishedUploads()).containsExactly(key);
+    bucket.abortUploads("t/", System.currentTimeMillis() + 60_000);
+    assertThat(unfinishedUploads()).isEmpty();
+  }
+
+  private List<String> unfinishedUploads() {
+    try (S3Client client = SeaweedFs.shared().client()) {
+      return client.listMultipartUploads(list -> list.bucket(SeaweedFs.BUCKET).prefix(prefix)).uploads().stream()
+          .map(MultipartUpload::key).toList();
     }
   }
 }

@@ -9,6 +9,7 @@ import io.ottla.common.config.RemoteStorageSettings;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.UncheckedIOException;
+import java.time.Instant;
 import java.util.Comparator;
 import java.util.Objects;
 import java.util.regex.Pattern;
@@ -21,6 +22,7 @@ import software.amazon.awssdk.services.s3.model.ListObjectsV2Response;
 import software.amazon.awssdk.services.s3.model.MultipartUpload;
 import software.amazon.awssdk.services.s3.model.NoSuchKeyException;
 import software.amazon.awssdk.services.s3.model.NoSuchUploadException;
+import software.amazon.awssdk.services.s3.model.Part;
 
 /** The objects below {@code remote.storage.url}. Creating it sends no request. */
 public final class S3Bucket implements Bucket, AutoCloseable {
@@ -109,9 +111,25 @@ public final class S3Bucket implements Bucket, AutoCloseable {
           (s3, limits) -> s3.listMultipartUploads(list -> list.bucket(url.bucket()).prefix(fullPrefix)
               .keyMarker(previous.nextKeyMarker()).uploadIdMarker(previous.nextUploadIdMarker())
               .overrideConfiguration(limits)));
-      page.uploads().stream().filter(upload -> upload.key().startsWith(fullPrefix) && upload.initiated() != null
-          && upload.initiated().toEpochMilli() < beforeMs).forEach(this::abort);
+      page.uploads().stream().filter(upload -> upload.key().startsWith(fullPrefix) && startMs(upload) < beforeMs)
+          .forEach(this::abort);
     } while (Boolean.TRUE.equals(page.isTruncated()) && !page.uploads().isEmpty());
+  }
+
+  /** Some servers do not list the start time, so the first part's time is used. Without parts, nothing is stored. */
+  private long startMs(MultipartUpload upload) {
+    if (upload.initiated() != null) {
+      return upload.initiated().toEpochMilli();
+    }
+    return requests.send("list the parts of", relative(upload.key()), 0, (s3, limits) -> {
+      try {
+        return s3.listParts(list -> list.bucket(url.bucket()).key(upload.key()).uploadId(upload.uploadId())
+            .maxParts(1).overrideConfiguration(limits)).parts().stream().map(Part::lastModified)
+            .filter(Objects::nonNull).mapToLong(Instant::toEpochMilli).min().orElse(Long.MAX_VALUE);
+      } catch (NoSuchUploadException e) {
+        return Long.MAX_VALUE; // the upload has ended meanwhile
+      }
+    });
   }
 
   private void abort(MultipartUpload upload) {
