@@ -21,6 +21,7 @@ import java.util.List;
 import java.util.Random;
 import java.util.UUID;
 import java.util.function.BiConsumer;
+import java.util.stream.LongStream;
 import org.junit.jupiter.api.Test;
 
 /** The deduplication state across restarts, power failures, corruption and a full disk. */
@@ -35,6 +36,7 @@ class GuardRecoveryTest {
     LogStore store = new LogStore(disk, config);
     store.start();
     PartitionLog log = store.log(Batches.ID).orElseGet(() -> store.create(Batches.METADATA));
+    log.updateConfig(config);
     log.startEpoch(log.latestEpoch() + 1);
     return log;
   }
@@ -83,6 +85,29 @@ class GuardRecoveryTest {
         for (int i = 0; i < 60; i++) {
           assertThat(inState(log).equals(inLog(log))).as("life %d, step %d", life, i).isTrue();
           change(log, random);
+        }
+      } catch (MemoryDisk.PowerCut e) {
+        disk.losePower(random);
+      }
+    }
+  }
+
+  @Test
+  void aTieredLogKeepsTheKeysOfItsDeletedSegmentsAfterAPowerFailureAtAnyStep() {
+    Random random = new Random(1);
+    for (int life = 0; life < 100; life++) {
+      disk.planPowerCut(random.nextInt(150));
+      try {
+        PartitionLog log = open(SMALL.tiered(0, -1));
+        assertThat(log.guards().hasLostKeys()).as("life %d", life).isFalse();
+        assertThat(inState(log)).extracting(GuardEntry::baseOffset)
+            .isEqualTo(LongStream.range(0, log.logEndOffset()).boxed().toList());
+        for (int i = 0; i < 100; i++) {
+          appendKeys(log, 3);
+          long end = log.logEndOffset();
+          log.deletion().raiseLogStart(end - random.nextInt(3), end);
+          log.truncation().truncateTo(Math.max(log.logStartOffset(), end - 1));
+          log.startEpoch(log.latestEpoch() + 1);
         }
       } catch (MemoryDisk.PowerCut e) {
         disk.losePower(random);

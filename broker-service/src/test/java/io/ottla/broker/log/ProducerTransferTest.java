@@ -585,7 +585,7 @@ class ProducerTransferTest {
     catchUp();
     losePower(1);
 
-    log.guards().configure(limits);
+    log.updateConfig(log.config().withGuardLimits(limits));
     assertThat(log.guards().windowMs(Batches.NOW + 500)).isEqualTo(500);
   }
 

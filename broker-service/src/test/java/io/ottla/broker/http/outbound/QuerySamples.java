@@ -53,6 +53,8 @@ final class QuerySamples {
     golden.checkJson("status response", new ReplicaStatusResponse(101, 11, 17, true,
         List.of(
             new ReplicaStatusResponse.Replica(TOPIC_ID, "orders", 3, "leader", 8, 10, 42, 43, 44, "digest", null))));
+    golden.checkJson("status of a tiered replica",
+        new ReplicaStatusResponse.Replica(TOPIC_ID, "orders", 3, "leader", 8, 10, 42, 43, 44, "digest", 40L));
 
     try (InternalServer server = InternalServer.start("127.0.0.1", 0);
         HttpNodeQueries nodes = new HttpNodeQueries(NodeFaults.OFF, NodeCredentials.NONE);

@@ -1,5 +1,6 @@
 package io.ottla.common.wire.replica;
 
+import com.fasterxml.jackson.annotation.JsonInclude;
 import java.util.List;
 import java.util.UUID;
 import org.jspecify.annotations.Nullable;
@@ -16,5 +17,6 @@ public record ReplicaStatusResponse(int brokerId, long brokerEpoch, long applied
    * @param digestStartOffset the start of the digest's range in a tiered partition, which is the remote end, or null
    */
   public record Replica(UUID topicId, String topic, int partition, String role, int leaderEpoch, long logStartOffset,
-      long highWatermark, long durableOffset, long logEndOffset, String digest, @Nullable Long digestStartOffset) {}
+      long highWatermark, long durableOffset, long logEndOffset, String digest,
+      @JsonInclude(JsonInclude.Include.NON_NULL) @Nullable Long digestStartOffset) {}
 }
