@@ -86,6 +86,15 @@ class PartitionsDescribeTest {
   }
 
   @Test
+  void tieredReplicasAreComparedOnlyFromTheSameRemoteEnd() {
+    has(FIRST, 101, replica(0, 7, 7, "aa").replace("}", ",\"digestStartOffset\":3}"));
+    has(SECOND, 102, replica(0, 7, 7, "bb").replace("}", ",\"digestStartOffset\":5}"));
+    assertThat(describe().exitCode()).isEqualTo(ExitCode.OK);
+    has(SECOND, 102, replica(0, 7, 7, "bb").replace("}", ",\"digestStartOffset\":3}"));
+    assertThat(describe().exitCode()).isEqualTo(ExitCode.FAILED);
+  }
+
+  @Test
   void brokersWithoutAnswerAreNamedAndNoneIsAFailure() {
     has(FIRST, 101, replica(0, 7, 7, "aa"));
     SECOND.stubFor(get(urlPathEqualTo("/replica/v1/status")).willReturn(aResponse().withStatus(404)));

@@ -95,6 +95,7 @@ class GuardRecoveryTest {
   @Test
   void aTieredLogKeepsTheKeysOfItsDeletedSegmentsAfterAPowerFailureAtAnyStep() {
     Random random = new Random(1);
+    int epoch = 0;
     for (int life = 0; life < 100; life++) {
       disk.planPowerCut(random.nextInt(150));
       try {
@@ -103,11 +104,12 @@ class GuardRecoveryTest {
         assertThat(inState(log)).extracting(GuardEntry::baseOffset)
             .isEqualTo(LongStream.range(0, log.logEndOffset()).boxed().toList());
         for (int i = 0; i < 100; i++) {
+          epoch += 1_000; // a truncation can leave the log without an epoch
+          log.startEpoch(epoch);
           appendKeys(log, 3);
           long end = log.logEndOffset();
           log.deletion().raiseLogStart(end - random.nextInt(3), end);
           log.truncation().truncateTo(Math.max(log.logStartOffset(), end - 1));
-          log.startEpoch(log.latestEpoch() + 1);
         }
       } catch (MemoryDisk.PowerCut e) {
         disk.losePower(random);

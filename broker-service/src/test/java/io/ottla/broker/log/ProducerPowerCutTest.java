@@ -60,6 +60,30 @@ class ProducerPowerCutTest {
     verify(open(store));
   }
 
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void unflushedSnapshotsDoNotDisplaceTheOneThatHasADeletedBatch(boolean restarts) {
+    for (int producer = 1; producer <= 30; producer++) {
+      PartitionLog log = open(new LogStore(disk, CONFIG));
+      log.startEpoch(producer);
+      ByteBuffer deleted = Batches.produced(Batches.NOW, producer, 0, 0, "deleted");
+      log.appender().appendAsLeader(deleted, producer, Batches.NOW);
+      log.appender().appendAsLeader(Batches.sized(1, 550), producer, Batches.NOW);
+      log.deletion().raiseLogStart(log.logEndOffset(), log.logEndOffset());
+      if (restarts) {
+        disk.losePower(new Random(producer));
+        log = open(new LogStore(disk, CONFIG));
+      }
+      for (int segment = 0; segment < 5; segment++) {
+        log.appender().appendAsLeader(Batches.sized(1, 550), producer, Batches.NOW);
+      }
+      disk.losePower(new Random(producer));
+
+      assertThat(open(new LogStore(disk, CONFIG)).appender().duplicateOf(deleted)).as("producer %d", producer)
+          .isNotNull();
+    }
+  }
+
   private static PartitionLog open(LogStore store) {
     assertThat(store.start().recoveries()).allMatch(recovery -> recovery.corruption() == null);
     return store.log(Batches.ID).orElseGet(() -> store.create(Batches.METADATA));

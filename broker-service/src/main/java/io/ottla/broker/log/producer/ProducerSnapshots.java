@@ -59,7 +59,7 @@ public final class ProducerSnapshots {
     return SegmentNames.baseOffsets(directory.list(), SegmentNames.PRODUCERS_SUFFIX);
   }
 
-  /** Writes a snapshot, and deletes all but the newest {@link #KEPT} snapshots. */
+  /** Writes a snapshot. The caller must flush the directory if the snapshot has to be durable. */
   static void write(PartitionDirectory directory, Snapshot snapshot, long nowMs, boolean flush) throws IOException {
     String name = SegmentNames.producers(snapshot.offset());
     if (directory.list().contains(name)) {
@@ -76,9 +76,15 @@ public final class ProducerSnapshots {
         throw e;
       }
     }
+  }
+
+  /** Deletes all snapshots but the newest {@link #KEPT} and the one at {@code durableOffset}. */
+  static void prune(PartitionDirectory directory, long durableOffset) throws IOException {
     long[] offsets = offsets(directory);
     for (int i = 0; i < offsets.length - KEPT; i++) {
-      directory.delete(SegmentNames.producers(offsets[i]));
+      if (offsets[i] != durableOffset) {
+        directory.delete(SegmentNames.producers(offsets[i]));
+      }
     }
   }
 

@@ -47,6 +47,13 @@ public final class ProducerTracker {
   private long sinceSnapshot;
   /** Whether the state has changed since the last snapshot in another way than by appends. */
   private boolean snapshotOutdated;
+  /**
+   * The offset of the last flushed snapshot, or -1. It may be the only record of deleted batches, so it is kept: a
+   * power failure can tear all later snapshots.
+   */
+  private long durableSnapshot = -1;
+  /** Whether the log has deleted batches, and no snapshot that describes them is known to be durable. */
+  private boolean needsDurableSnapshot;
   private long leaderHighWatermark;
   private @Nullable IncomingProducers incoming;
 
@@ -103,6 +110,7 @@ public final class ProducerTracker {
 
   private void recover(LogView view, long removalHorizon) throws IOException {
     long end = view.logEndOffset();
+    needsDurableSnapshot = view.logStartOffset() > 0;
     List<String> names = directory.list();
     ProducerRebuild rebuild = new ProducerRebuild(directory, view, epochs, budget, table);
     rebuild.deleteSnapshotsBeyondEnd(names);
@@ -139,9 +147,7 @@ public final class ProducerTracker {
    */
   private void repairEvicted(LogView view) throws IOException {
     long logEndOffset = view.logEndOffset();
-    boolean saved = snapshot(logEndOffset, true);
-    directory.flush();
-    if (saved) {
+    if (snapshot(logEndOffset, true)) {
       ProducerSnapshots.deleteBelow(directory, logEndOffset); // they depend on the entries that were lost
       directory.flush();
       evicted.deleteInvalid();
@@ -364,6 +370,8 @@ public final class ProducerTracker {
       evicted.clear();
     }
     aborts.reset(newStartOffset);
+    durableSnapshot = mode == OnReset.DROP ? -1 : newStartOffset;
+    needsDurableSnapshot = false;
     try {
       if (mode == OnReset.KEEP) {
         ProducerSnapshots.deleteBeyond(directory, directory.list(), newStartOffset);
@@ -413,17 +421,24 @@ public final class ProducerTracker {
    */
   public void beforeDeletion(long logEndOffset) throws IOException {
     if (!isEmpty() || states().hasTransactions()) {
+      needsDurableSnapshot = true; // stays set if the disk is full
       snapshot(logEndOffset, true);
-      directory.flush();
     }
   }
 
   /** Writes a snapshot at the log end offset, and returns false if the disk is full. */
-  private boolean snapshot(long logEndOffset, boolean flush) throws IOException {
+  private boolean snapshot(long logEndOffset, boolean durable) throws IOException {
+    boolean flush = durable || (needsDurableSnapshot && !isEmpty());
     try {
       aborts.flush();
       ProducerSnapshots.write(directory, new Snapshot(logEndOffset, epochs.epochOf(logEndOffset - 1), states(),
           aborts.lastOffset(), evicted.highestId(), false), budget.nowMs(), flush);
+      if (flush) {
+        directory.flush();
+        durableSnapshot = logEndOffset;
+        needsDurableSnapshot = false;
+      }
+      ProducerSnapshots.prune(directory, durableSnapshot);
       sinceSnapshot = 0;
       snapshotOutdated = false;
       return true;
