@@ -41,12 +41,12 @@ final class CheckpointRestore {
   private final ClusterClient client;
   private final StoredQueue queue;
   private final JsonNode stored;
-  private final TopicContents topic;
-  private final @Nullable TopicContents letters;
+  private final RestoredTopic topic;
+  private final @Nullable RestoredTopic letters;
   private final Consumer<String> warnings;
 
   /** @param letters null unless the queue's dead-letter topic has the backup's records */
-  CheckpointRestore(ClusterClient client, StoredQueue queue, TopicContents topic, @Nullable TopicContents letters,
+  CheckpointRestore(ClusterClient client, StoredQueue queue, RestoredTopic topic, @Nullable RestoredTopic letters,
       Consumer<String> warnings) {
     this.client = client;
     this.queue = queue;
@@ -59,7 +59,7 @@ final class CheckpointRestore {
   void run() {
     long[] next = new long[topic.partitionCount()];
     for (int partition = 0; partition < next.length; partition++) {
-      next[partition] = topic.translate(partition, nextOffset(partition));
+      next[partition] = topic.translate(partition, queue.nextOffset(partition));
     }
     List<JsonNode> unsettled = new ArrayList<>();
     // A copy can also be listed with its original, if the queue has replaced the original between two pages.
@@ -68,7 +68,7 @@ final class CheckpointRestore {
     int absent = 0;
     // The pages of an ordered queue start with each partition's highest offsets.
     for (JsonNode record : stored.path(UNSETTLED).valueStream().sorted(BY_POSITION).toList()) {
-      if (record.path("offset").asLong() >= nextOffset(record.path("partition").asInt())) {
+      if (record.path("offset").asLong() >= queue.nextOffset(record.path("partition").asInt())) {
         continue;
       }
       ObjectNode original = translate(record, topic);
@@ -105,13 +105,8 @@ final class CheckpointRestore {
     complete(next);
   }
 
-  private long nextOffset(int partition) {
-    return queue.checkpoint().isPresent() ? stored.path(NEXT_OFFSETS).path(partition).asLong()
-        : queue.position(partition);
-  }
-
   /** Returns a record with its restored offset, or null if it is not in the restored topic. */
-  private static @Nullable ObjectNode translate(JsonNode record, @Nullable TopicContents contents) {
+  private static @Nullable ObjectNode translate(JsonNode record, @Nullable RestoredTopic contents) {
     int partition = record.path("partition").asInt();
     long offset = record.path("offset").asLong();
     return contents != null && partition < contents.partitionCount()
@@ -152,7 +147,7 @@ final class CheckpointRestore {
     ClusterClient.checked(reply);
   }
 
-  private ObjectNode deadLetters(TopicContents contents) {
+  private ObjectNode deadLetters(RestoredTopic contents) {
     JsonNode source = stored.path(DEAD_LETTERS);
     int partitions = contents.partitionCount();
     ObjectNode result = Json.object();
@@ -171,7 +166,7 @@ final class CheckpointRestore {
     return result;
   }
 
-  private static ArrayNode translateAll(JsonNode offsets, TopicContents contents) {
+  private static ArrayNode translateAll(JsonNode offsets, RestoredTopic contents) {
     return array(contents.partitionCount(),
         partition -> contents.translate(partition, offsets.path(partition).asLong()));
   }

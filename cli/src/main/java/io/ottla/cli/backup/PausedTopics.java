@@ -3,7 +3,6 @@ package io.ottla.cli.backup;
 import com.fasterxml.jackson.databind.JsonNode;
 import io.ottla.cli.terminal.CommandFailure;
 import io.ottla.cli.terminal.Console;
-import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -17,12 +16,15 @@ import java.util.stream.Collectors;
 final class PausedTopics {
   private final Console console;
   private final TopicRestore topics;
-  private final Path backup;
+  private final String backup;
   private final JsonNode cluster;
   private final List<StoredQueue> selected;
 
-  /** @param selected the queues that this run restores */
-  PausedTopics(Console console, TopicRestore topics, Path backup, JsonNode cluster, List<StoredQueue> selected) {
+  /**
+   * @param backup the arguments of `ottla restore` that name the backup
+   * @param selected the queues that this run restores
+   */
+  PausedTopics(Console console, TopicRestore topics, String backup, JsonNode cluster, List<StoredQueue> selected) {
     this.console = console;
     this.topics = topics;
     this.backup = backup;
@@ -31,12 +33,12 @@ final class PausedTopics {
   }
 
   /** Resumes the topics of the selected queues that no missing queue uses, and returns false if a request fails. */
-  boolean resume(List<StoredQueue> failed, Map<String, TopicContents> contents) {
+  boolean resume(List<StoredQueue> failed, Map<String, ? extends RestoredTopic> contents) {
     boolean succeeded = true;
     for (JsonNode topic : cluster.path("topics")) {
       String name = topic.path("name").asText();
       try {
-        if (!users(name, selected).isEmpty() && topics.isPaused(name)) {
+        if (!users(name, selected).isEmpty() && contents.containsKey(name) && topics.isPaused(name)) {
           // A queue that this run has not selected may be missing as long as its own topic is paused.
           List<StoredQueue> missing = users(name, StoredQueue.all(cluster)).stream()
               .filter(queue -> selected.contains(queue) ? failed.contains(queue) : topics.isPaused(queue.topic()))

@@ -30,19 +30,19 @@ final class QueueRestore {
 
   private final Console console;
   private final ClusterClient client;
-  private final TopicMatcher topics;
+  private final QueueTopics topics;
   private final boolean adoptBlocked;
 
   /** @param adoptBlocked whether to restore the queues that were blocked at the time of the backup */
-  QueueRestore(Console console, ClusterClient client, TopicMatcher topics, boolean adoptBlocked) {
+  QueueRestore(Console console, ClusterClient client, QueueTopics topics, boolean adoptBlocked) {
     this.console = console;
     this.client = client;
     this.topics = topics;
     this.adoptBlocked = adoptBlocked;
   }
 
-  /** Restores the queues and subscriptions, and returns those that have failed. */
-  List<StoredQueue> restore(List<StoredQueue> queues) throws InterruptedException {
+  /** Restores the queues and subscriptions, resumes their topics, and returns the command's exit code. */
+  int restore(List<StoredQueue> queues, PausedTopics paused) throws InterruptedException {
     List<StoredQueue> restored = new ArrayList<>();
     List<StoredQueue> failed = new ArrayList<>();
     for (StoredQueue queue : queues) {
@@ -64,7 +64,7 @@ final class QueueRestore {
       console.printErr("to restore the remaining queues and subscriptions, fix the cause and run the restore again "
           + "with --only-queues");
     }
-    return failed;
+    return paused.resume(failed, topics.stored()) && failed.isEmpty() ? ExitCode.OK : ExitCode.PARTLY_DONE;
   }
 
   /** A name selects its oldest queue, so workers would otherwise receive and settle the records of another topic. */
@@ -106,10 +106,10 @@ final class QueueRestore {
 
   private void create(StoredQueue queue) throws InterruptedException {
     requireConsent(queue);
-    TopicContents topic = topics.topic(queue.topic());
+    RestoredTopic topic = topics.topic(queue.topic());
     requireDeadLetterTopic(queue);
     List<String> warnings = new ArrayList<>();
-    TopicContents letters = topics.letters(queue.deadLetterTopic(), warnings);
+    RestoredTopic letters = topics.letters(queue.deadLetterTopic(), warnings);
     boolean hasLetters = letters != null && !letters.isEmpty();
     boolean push = queue.kind() == Kind.SUBSCRIPTION;
     // With any other start position, such a queue could deliver records while it must not.
@@ -166,7 +166,7 @@ final class QueueRestore {
     }
   }
 
-  private void seek(StoredQueue queue, TopicContents topic) {
+  private void seek(StoredQueue queue, RestoredTopic topic) {
     ObjectNode seek = Json.object();
     for (int partition = 0; partition < topic.partitionCount(); partition++) {
       seek.withArrayProperty("positions").add(topic.translate(partition, queue.position(partition)));
@@ -175,7 +175,7 @@ final class QueueRestore {
   }
 
   /** Describes what a queue delivers if only its positions are restored. */
-  private static String repeatedRecords(StoredQueue queue, TopicContents topic) {
+  private static String repeatedRecords(StoredQueue queue, RestoredTopic topic) {
     long records = IntStream.range(0, topic.partitionCount())
         .mapToLong(partition -> topic.end(partition) - topic.translate(partition, queue.position(partition))).sum();
     if (queue.positions().isEmpty()) {

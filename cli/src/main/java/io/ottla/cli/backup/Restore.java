@@ -1,19 +1,14 @@
 package io.ottla.cli.backup;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.node.ObjectNode;
-import com.fasterxml.jackson.databind.node.TextNode;
 import io.ottla.cli.client.ClusterClient;
 import io.ottla.cli.client.Credentials;
-import io.ottla.cli.client.Maintenance;
-import io.ottla.cli.client.Maintenance.Changes;
 import io.ottla.cli.client.Schemas;
 import io.ottla.cli.client.Topics;
 import io.ottla.cli.client.Topics.Summary;
 import io.ottla.cli.terminal.CommandFailure;
 import io.ottla.cli.terminal.Console;
 import io.ottla.cli.terminal.ExitCode;
-import io.ottla.cli.terminal.Json;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.file.Path;
@@ -24,12 +19,10 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
-import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.function.BiConsumer;
-import java.util.regex.Pattern;
 import java.util.stream.IntStream;
 
 /**
@@ -38,23 +31,16 @@ import java.util.stream.IntStream;
  * accordingly.
  */
 public final class Restore {
-  /** Cluster-wide settings that can delete records of the topics that inherit them. */
-  private static final Pattern DELETES_RECORDS = Pattern.compile("log\\.(retention|cleanup|cleaner)\\..*");
-  private static final String DEFAULT_REPLICATION_FACTOR = "default.replication.factor";
-  private static final String REGISTRY_LIMIT = "schema.registry.max.bytes";
-
   private final Console console;
   private final ClusterClient client;
-  private final Credentials credentials;
+  private final ClusterState state;
   private final Topics topics;
-  private final Maintenance maintenance;
 
   public Restore(Console console, ClusterClient client, Credentials credentials) {
     this.console = console;
     this.client = client;
-    this.credentials = credentials;
+    this.state = new ClusterState(console, client, credentials);
     this.topics = new Topics(client);
-    this.maintenance = new Maintenance(client);
   }
 
   /**
@@ -92,26 +78,16 @@ public final class Restore {
       contents.put(name(topic), scan(directory, topic, groups.offsets(name(topic)), queues));
     }
     Map<String, TopicContents> queueTopics = queueTopics(directory, cluster, queues, contents);
-    boolean whole = options.only().isEmpty();
     StoredRegistry registry = StoredRegistry.check(console, client, directory, cluster, wanted, options);
-    boolean users = options.withUsers() && whole && cluster.has(StoredCredentials.FIELD);
-    ObjectNode missing = users ? restoreAcls(cluster) : Json.object();
-    Map<String, String> defaults = configs(cluster.path("configs"));
-    // A registry may exceed a limit that was lowered later, so only a higher limit is set before the import.
-    String lowerLimit = whole && lowersRegistryLimit(defaults) ? defaults.remove(REGISTRY_LIMIT) : null;
-    if (whole) {
-      restoreDefaults(defaults, options.replicationFactor(), existing.stream().anyMatch(topic -> !topic.internal()));
-    }
-    registry.restore();
-    if (lowerLimit != null) {
-      maintenance.alterClusterConfigs(new Changes(Map.of(REGISTRY_LIMIT, lowerLimit), List.of(), false));
-    }
-    TopicRestore topicRestore = topicRestore(directory, cluster, options);
-    PausedTopics paused = new PausedTopics(console, topicRestore, path, cluster, queues);
+    state.restoreBeforeTopics(cluster, registry, options, existing);
+    TopicRestore topicRestore =
+        new TopicRestore(console, client, cluster, options, (_, _) -> RestoredSettings.WHILE_LOADING);
+    PausedTopics paused = new PausedTopics(console, topicRestore, path.toString(), cluster, queues);
     List<String> waiting = new ArrayList<>();
     try {
       for (JsonNode topic : wanted) {
-        topicRestore.restore(topic, Objects.requireNonNull(contents.get(name(topic))), isUsed(topic, queues));
+        topicRestore.restore(directory, topic, Objects.requireNonNull(contents.get(name(topic))),
+            isUsed(topic, queues));
         if (isUsed(topic, queues)) {
           waiting.add(name(topic));
         }
@@ -120,7 +96,7 @@ public final class Restore {
           restoreSchema(schemas, topic);
         }
       }
-      groups.restore(client, contents);
+      groups.restore(client, contents, "delete the restored topics and run the restore again");
     } catch (CommandFailure | IOException failure) {
       waiting.forEach(paused::reportAborted);
       throw failure;
@@ -128,13 +104,10 @@ public final class Restore {
     console.print("restored " + wanted.size() + " topics");
     boolean groupConfigs = new StoredGroupConfigs(console, client).restore(cluster, queues, options);
     int exitCode = queues.isEmpty() ? ExitCode.OK
-        : restoreQueues(queues, new TopicMatcher(client, queueTopics, contents.keySet(), topicRestore::isPaused),
-            paused, options);
-    if (users) {
-      // Restore users and quotas last, so that no restored user can produce to an incomplete topic and no quota
-      // throttles the restore.
-      restoreUsers(missing);
-    }
+        : new QueueRestore(console, client,
+            new TopicMatcher(client, queueTopics, contents.keySet(), topicRestore::isPaused), options.adoptBlocked())
+            .restore(queues, paused);
+    state.restoreAfterTopics();
     return groupConfigs ? exitCode : ExitCode.PARTLY_DONE;
   }
 
@@ -146,24 +119,14 @@ public final class Restore {
     BackupDirectory directory = new BackupDirectory(path);
     JsonNode cluster = directory.cluster();
     List<StoredQueue> queues = queuesOf(cluster, wanted(cluster.path("topics"), options.only()));
-    TopicRestore topicRestore = topicRestore(directory, cluster, options);
+    TopicRestore topicRestore =
+        new TopicRestore(console, client, cluster, options, (_, _) -> RestoredSettings.WHILE_LOADING);
     boolean groupConfigs = new StoredGroupConfigs(console, client).restore(cluster, queues, options);
-    int exitCode = restoreQueues(queues,
+    int exitCode = new QueueRestore(console, client,
         new TopicMatcher(client, queueTopics(directory, cluster, queues, Map.of()), Set.of(), topicRestore::isPaused),
-        new PausedTopics(console, topicRestore, path, cluster, queues), options);
+        options.adoptBlocked())
+        .restore(queues, new PausedTopics(console, topicRestore, path.toString(), cluster, queues));
     return groupConfigs ? exitCode : ExitCode.PARTLY_DONE;
-  }
-
-  private TopicRestore topicRestore(BackupDirectory directory, JsonNode cluster, Options options) {
-    Map<String, String> defaults = configs(cluster.path("configs"));
-    defaults.putAll(configs(cluster.path(Backup.READ_ONLY_CONFIGS)));
-    return new TopicRestore(console, client, directory, defaults, options);
-  }
-
-  private int restoreQueues(List<StoredQueue> queues, TopicMatcher matcher, PausedTopics paused, Options options)
-      throws InterruptedException {
-    List<StoredQueue> failed = new QueueRestore(console, client, matcher, options.adoptBlocked()).restore(queues);
-    return paused.resume(failed, matcher.stored()) && failed.isEmpty() ? ExitCode.OK : ExitCode.PARTLY_DONE;
   }
 
   /** Returns the queues' topics and dead-letter topics, of which the given ones are already scanned. */
@@ -178,11 +141,11 @@ public final class Restore {
     return contents;
   }
 
-  private static boolean isUsed(JsonNode topic, List<StoredQueue> queues) {
+  static boolean isUsed(JsonNode topic, List<StoredQueue> queues) {
     return queues.stream().anyMatch(queue -> queue.uses(name(topic)));
   }
 
-  private static List<StoredQueue> queuesOf(JsonNode cluster, List<JsonNode> topics) {
+  static List<StoredQueue> queuesOf(JsonNode cluster, List<JsonNode> topics) {
     Set<String> names = Set.copyOf(topics.stream().map(Restore::name).toList());
     return StoredQueue.all(cluster).stream().filter(queue -> names.contains(queue.topic())).toList();
   }
@@ -197,58 +160,17 @@ public final class Restore {
     }
   }
 
-  /**
-   * Restores the ACLs. This must happen before any topic is created, because a topic without ACLs may be accessible to
-   * all users.
-   *
-   * @return all users, API keys, ACLs and quotas of the backup that the cluster did not have
-   */
-  private ObjectNode restoreAcls(JsonNode cluster) throws InterruptedException {
-    try {
-      ObjectNode missing = missingUsers(cluster);
-      if (!missing.isEmpty() && StoredCredentials.acls(missing).isEmpty()) {
-        // Check access now, because users are written last, when it is too late to fail cleanly.
-        credentials.requireWriteAccess();
-      }
-      credentials.create(StoredCredentials.acls(missing));
-      return missing;
-    } catch (CommandFailure failure) {
-      throw new CommandFailure(failure.exitCode(), "no topic was restored, because users and ACLs cannot be "
-          + "restored: " + failure.text(),
-          (failure.hint().isEmpty() ? "" : failure.hint() + "; ") + "add --without-users to exclude them");
-    }
-  }
-
   /** Restores only users, API keys, ACLs and quotas. Entries that already exist in the cluster are not changed. */
   public void readUsers(Path path) throws IOException, InterruptedException {
-    JsonNode cluster = new BackupDirectory(path).cluster();
-    if (!cluster.has(StoredCredentials.FIELD)) {
-      throw new CommandFailure(ExitCode.NOT_FOUND, "the backup has no users");
-    }
-    restoreUsers(missingUsers(cluster));
+    state.restoreOnlyUsers(new BackupDirectory(path).cluster());
   }
 
-  private ObjectNode missingUsers(JsonNode cluster) throws InterruptedException {
-    ObjectNode missing = StoredCredentials.missing(cluster.path(StoredCredentials.FIELD),
-        credentials.read(client.clusterId()), console::printErr);
-    if (StoredCredentials.hasScram(missing)) {
-      credentials.requireScramSupport();
-    }
-    return missing;
-  }
-
-  private void restoreUsers(ObjectNode missing) throws InterruptedException {
-    credentials.create(missing);
-    console.print("restored " + StoredCredentials.count(missing));
-    StoredCredentials.describeRestored(missing).forEach(console::print);
-  }
-
-  private static String name(JsonNode topic) {
+  static String name(JsonNode topic) {
     return topic.path("name").asText();
   }
 
   /** Returns the backup's topics that are selected for the restore. */
-  private static List<JsonNode> wanted(JsonNode all, List<String> only) {
+  static List<JsonNode> wanted(JsonNode all, List<String> only) {
     List<JsonNode> wanted = new ArrayList<>();
     all.forEach(wanted::add);
     Set<String> missing = new TreeSet<>(only);
@@ -299,37 +221,6 @@ public final class Restore {
       throw new CommandFailure(ExitCode.FAILED,
           "cannot read the records of topic " + name(topic) + " in the backup (" + e + "); nothing was restored",
           "use another copy of the backup, or restore the other topics with --topic");
-    }
-  }
-
-  private boolean lowersRegistryLimit(Map<String, String> defaults) {
-    String limit = defaults.get(REGISTRY_LIMIT);
-    return limit != null && maintenance.brokerConfigs(Optional.empty()).valueStream()
-        .anyMatch(current -> name(current).equals(REGISTRY_LIMIT)
-            && new TextNode(limit).asLong(Long.MAX_VALUE) < current.path("value").asLong());
-  }
-
-  /**
-   * Restores the cluster-wide defaults. This runs before any topic is created, so that topics inherit the defaults as
-   * they did in the source cluster.
-   *
-   * @param otherTopics whether the cluster already has topics, whose records a changed default must not delete
-   */
-  private void restoreDefaults(Map<String, String> stored, OptionalInt replicationFactor, boolean otherTopics) {
-    Map<String, String> defaults = new LinkedHashMap<>(stored);
-    replicationFactor.ifPresent(factor -> defaults.put(DEFAULT_REPLICATION_FACTOR, Integer.toString(factor)));
-    if (otherTopics) {
-      for (JsonNode current : maintenance.brokerConfigs(Optional.empty())) {
-        String name = current.path("name").asText();
-        String value = current.path("value").asText();
-        if (DELETES_RECORDS.matcher(name).matches() && !defaults.getOrDefault(name, value).equals(value)) {
-          console.printErr("the cluster keeps " + name + "=" + value + ", because the backup's value "
-              + defaults.remove(name) + " would also apply to the existing topics");
-        }
-      }
-    }
-    if (!defaults.isEmpty()) {
-      maintenance.alterClusterConfigs(new Changes(defaults, List.of(), false));
     }
   }
 }

@@ -1,5 +1,7 @@
 package io.ottla.cli.backup;
 
+import com.fasterxml.jackson.databind.JsonNode;
+import io.ottla.cli.client.ClusterClient;
 import io.ottla.cli.command.ClientCommand;
 import io.ottla.cli.terminal.CommandFailure;
 import io.ottla.cli.terminal.ExitCode;
@@ -7,16 +9,21 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.OptionalInt;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
-@Command(name = "restore", description = "Restore the topics of a backup. The topics must not exist in the cluster.",
+@Command(name = "restore", description = "Restore the topics of a backup, or a lost cluster from its bucket.",
     footer = {"", "Examples:", "  ottla restore /backups/monday --server http://new-cluster:8082",
-        "  ottla restore /backups/monday --topic orders", "  ottla restore /backups/monday --only-users", "",
-        "Records keep their partition, order, key, headers and timestamp. Offsets restart at 0, and consumer groups "
+        "  ottla restore /backups/monday --topic orders", "  ottla restore /backups/monday --only-users",
+        "  ottla restore s3://backups/production --dry-run", "",
+        "From a directory, the topics must not exist in the cluster, and offsets restart at 0. From a bucket, offsets "
+            + "are preserved, and you can repeat an interrupted restore.",
+        "",
+        "Records keep their partition, order, key, headers and timestamp, and consumer groups "
             + "resume at the same records. Each topic keeps its effective settings, even if this cluster has other "
             + "defaults. ACLs are restored first and users last. Those that already exist are reported and left "
             + "unchanged.",
@@ -27,8 +34,13 @@ import picocli.CommandLine.Parameters;
         "Queues and subscriptions deliver only the records that were unsettled. Each subscription is paused and gets a "
             + "new secret, which is printed once. Do not produce to its topic until the restore has finished."})
 public final class RestoreCommand extends ClientCommand {
-  @Parameters(paramLabel = "DIRECTORY")
-  private Path directory = Path.of("");
+  @Parameters(paramLabel = "DIRECTORY|s3://BUCKET/PREFIX")
+  private String source = "";
+  @Option(names = "--cluster-id", paramLabel = "ID",
+      description = "The cluster to restore from a bucket. Required if the bucket holds several other clusters.")
+  private @Nullable String clusterId;
+  @Option(names = "--dry-run", description = "Show what a restore from a bucket would do, and change nothing.")
+  private boolean dryRun;
   @Option(names = "--topic", paramLabel = "TOPIC", description = "Restore only this topic; repeatable.")
   private List<String> topics = new ArrayList<>();
   @Option(names = {"--replication-factor",
@@ -63,18 +75,45 @@ public final class RestoreCommand extends ClientCommand {
     if (onlyUsers && (onlyQueues || adoptBlocked)) {
       throw new IllegalArgumentException("--only-users cannot be combined with --only-queues or --adopt-blocked");
     }
-    Restore restore = new Restore(console(), client(), server.credentials(context()));
+    boolean fromBucket = source.startsWith("s3://");
+    if (!fromBucket && (dryRun || clusterId != null)) {
+      throw new IllegalArgumentException("--dry-run and --cluster-id require a source of the form s3://BUCKET/PREFIX");
+    }
+    if (dryRun && (onlyUsers || onlyQueues)) {
+      throw new IllegalArgumentException("--dry-run cannot be combined with --only-users or --only-queues");
+    }
+    Restore.Options options = new Restore.Options(topics,
+        replicationFactor == null ? OptionalInt.empty() : OptionalInt.of(replicationFactor), !withoutUsers,
+        !withoutSchemas, applyRetention, adoptBlocked);
     try {
-      if (onlyUsers) {
-        restore.readUsers(directory);
-        return ExitCode.OK;
-      }
-      Restore.Options options = new Restore.Options(topics,
-          replicationFactor == null ? OptionalInt.empty() : OptionalInt.of(replicationFactor), !withoutUsers,
-          !withoutSchemas, applyRetention, adoptBlocked);
-      return onlyQueues ? restore.readQueues(directory, options) : restore.read(directory, options);
+      return fromBucket ? restoreBucket(options) : restoreDirectory(Path.of(source), options);
     } catch (IOException e) {
       throw new CommandFailure(ExitCode.FAILED, "the restore failed: " + e.getMessage());
     }
+  }
+
+  private int restoreDirectory(Path directory, Restore.Options options) throws IOException, InterruptedException {
+    Restore restore = new Restore(console(), client(), server.credentials(context()));
+    if (onlyUsers) {
+      restore.readUsers(directory);
+      return ExitCode.OK;
+    }
+    return onlyQueues ? restore.readQueues(directory, options) : restore.read(directory, options);
+  }
+
+  private int restoreBucket(Restore.Options options) throws IOException, InterruptedException {
+    ClusterClient client = client();
+    BucketCheckpoints checkpoints = new BucketCheckpoints(client, () -> server.checkpointSecrets(context()));
+    JsonNode checkpoint = checkpoints.read(checkpoints.source(source, Optional.ofNullable(clusterId)),
+        !withoutUsers && !onlyQueues && topics.isEmpty(), console());
+    BucketRestore restore =
+        new BucketRestore(console(), client, server.credentials(context()), source, checkpoint, options);
+    if (onlyUsers) {
+      return restore.restoreUsers();
+    }
+    if (onlyQueues) {
+      return restore.restoreQueues();
+    }
+    return dryRun ? restore.preview() : restore.restore();
   }
 }

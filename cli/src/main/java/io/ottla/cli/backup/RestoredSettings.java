@@ -25,14 +25,19 @@ final class RestoredSettings {
   private static final String RETENTION_MS = "retention.ms";
   private static final String RETENTION_BYTES = "retention.bytes";
   private static final String CLEANUP_POLICY = "cleanup.policy";
-  private static final Map<String, String> WHILE_LOADING = Map.of(CLEANUP_POLICY, "delete", RETENTION_MS, "-1",
+  private static final String LOCAL_RETENTION_MS = "local.retention.ms";
+  private static final String MIN_COMPACTION_LAG = "min.compaction.lag.ms";
+  private static final String MAX_COMPACTION_LAG = "max.compaction.lag.ms";
+  /** The temporary settings of a topic whose records are produced from a directory. */
+  static final Map<String, String> WHILE_LOADING = Map.of(CLEANUP_POLICY, "delete", RETENTION_MS, "-1",
       RETENTION_BYTES, "-1", "max.message.bytes", Integer.toString(Integer.MAX_VALUE), "message.timestamp.type",
       "CreateTime", "message.timestamp.before.max.ms", Long.toString(Long.MAX_VALUE), "message.timestamp.after.max.ms",
       Long.toString(Long.MAX_VALUE));
   /** These settings make a topic typed. Older records need not pass the validation, so it starts after the load. */
   static final List<String> VALIDATING = List.of("key.schema.validation", "value.schema.validation",
       "confluent.key.schema.validation", "confluent.value.schema.validation");
-  private static final List<String> DELETING = List.of(CLEANUP_POLICY, RETENTION_MS, RETENTION_BYTES);
+  private static final List<String> DELETING = List.of(CLEANUP_POLICY, RETENTION_MS, RETENTION_BYTES,
+      LOCAL_RETENTION_MS, MIN_COMPACTION_LAG, MAX_COMPACTION_LAG);
   /**
    * The {@code retention.ms} of a topic that waits for its queues. It is over 300 years, and lets a later run
    * distinguish such a topic from one whose retention an operator has disabled.
@@ -43,6 +48,7 @@ final class RestoredSettings {
 
   private final String topic;
   private final int replicationFactor;
+  private final Map<String, String> temporary;
   private final Consumer<String> notices;
   private final Consumer<String> warnings;
   /** The final topic-level settings of the restored topic. */
@@ -52,11 +58,13 @@ final class RestoredSettings {
 
   /**
    * @param stored the topic-level settings in the backup
+   * @param temporary the settings that the topic has until its restore is complete
    * @param warnings receives the retention limits that are raised
    * @param notices receives all other adjustments
    */
-  RestoredSettings(String topic, Map<String, String> stored, int replicationFactor, Consumer<String> warnings,
-      Consumer<String> notices) {
+  RestoredSettings(String topic, Map<String, String> stored, Map<String, String> temporary, int replicationFactor,
+      Consumer<String> warnings, Consumer<String> notices) {
+    this.temporary = temporary;
     this.warnings = warnings;
     this.topic = topic;
     this.replicationFactor = replicationFactor;
@@ -71,6 +79,24 @@ final class RestoredSettings {
   }
 
   /**
+   * Returns the temporary settings of a topic that is restored from a bucket. Its cleanup policy decides how the bucket
+   * stores it, so the policy is final from the start, and a long lag disables compaction.
+   */
+  static Map<String, String> fromBucket(JsonNode topic, Map<String, String> sourceDefaults) {
+    String policy = topic.path("configs").path(CLEANUP_POLICY)
+        .asText(sourceDefaults.getOrDefault("log.cleanup.policy", "delete"));
+    Map<String, String> settings = new TreeMap<>(Map.of(CLEANUP_POLICY, policy, RETENTION_MS, PAUSED_MS,
+        RETENTION_BYTES, "-1", MIN_COMPACTION_LAG, PAUSED_MS, MAX_COMPACTION_LAG, Long.toString(Long.MAX_VALUE)));
+    if (topic.path("configs").path(LOCAL_RETENTION_MS).asText().equals("-1")) { // it must not exceed retention.ms
+      settings.put(LOCAL_RETENTION_MS, "-2");
+    }
+    if (BucketTopic.isCopy(topic)) {
+      settings.put("remote.backup.enable", "true");
+    }
+    return settings;
+  }
+
+  /**
    * Returns the settings to create the topic with.
    *
    * @param paused whether retention and compaction stay disabled until the topic's queues exist
@@ -79,7 +105,7 @@ final class RestoredSettings {
     Map<String, String> settings = new TreeMap<>(own);
     settings.remove(BALANCE_ENABLE);
     VALIDATING.forEach(settings::remove);
-    settings.putAll(WHILE_LOADING);
+    settings.putAll(temporary);
     if (paused) {
       settings.put(RETENTION_MS, PAUSED_MS);
     }
@@ -114,7 +140,8 @@ final class RestoredSettings {
       if (name.equals(BALANCE_ENABLE) && own.containsKey(name)) {
         beforeLoading.put(name, own.get(name));
       }
-      if (own.containsKey(name) || defaults.isEmpty()) {
+      // The default of remote.storage.enable is copied to new topics, so no existing topic inherits it.
+      if (own.containsKey(name) || defaults.isEmpty() || name.equals("remote.storage.enable")) {
         continue;
       }
       String target = defaults.getFirst().path("value").asText();
@@ -128,7 +155,7 @@ final class RestoredSettings {
       if (!source.equals(target)) {
         own.put(name, source);
         report(name + "=" + source + " becomes a topic setting, because this cluster's default is " + target);
-        if (!WHILE_LOADING.containsKey(name)) {
+        if (!temporary.containsKey(name)) {
           beforeLoading.put(name, source);
         }
       }
@@ -183,11 +210,11 @@ final class RestoredSettings {
 
   /** Returns the change that ends a pause. A setting that no longer has its temporary value stays as it is. */
   Changes afterPause(JsonNode described) {
-    return toFinal(name -> name.equals(RETENTION_MS) || has(described, name, WHILE_LOADING.getOrDefault(name, "")));
+    return toFinal(name -> name.equals(RETENTION_MS) || has(described, name, temporary.getOrDefault(name, "")));
   }
 
   private Changes toFinal(Predicate<String> selected) {
-    List<String> names = WHILE_LOADING.keySet().stream().filter(selected).sorted().toList();
+    List<String> names = temporary.keySet().stream().filter(selected).sorted().toList();
     Map<String, String> set = new LinkedHashMap<>(own);
     set.keySet().retainAll(names);
     return new Changes(set, names.stream().filter(name -> !set.containsKey(name)).toList(), false);

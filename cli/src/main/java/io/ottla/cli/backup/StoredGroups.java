@@ -6,6 +6,7 @@ import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.ottla.cli.client.ClusterClient;
 import io.ottla.cli.client.Groups;
 import io.ottla.cli.client.Maintenance.Partition;
+import io.ottla.cli.client.QueueAddress;
 import io.ottla.cli.client.Reply;
 import io.ottla.cli.terminal.CommandFailure;
 import io.ottla.cli.terminal.ExitCode;
@@ -16,7 +17,9 @@ import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
+import java.util.function.Consumer;
 import java.util.stream.Collectors;
 
 /**
@@ -30,7 +33,11 @@ final class StoredGroups {
 
   private final Map<String, List<Position>> positions = new LinkedHashMap<>();
 
-  private record Position(Partition partition, long offset, String metadata, boolean start) {}
+  private record Position(Partition partition, long offset, String metadata, boolean start) {
+    String title(String group) {
+      return "group " + QueueAddress.printable(group) + " in " + partition.topic() + "-" + partition.number();
+    }
+  }
 
   StoredGroups(JsonNode groups) {
     for (JsonNode group : groups) {
@@ -85,17 +92,43 @@ final class StoredGroups {
     return found;
   }
 
+  /** Omits each offset in the given topics that the cluster has, so that a repeated restore rewinds no consumer. */
+  void omitExisting(ClusterClient client, Set<String> topics, Consumer<String> notices) {
+    for (JsonNode listed : new Groups(client).list()) {
+      String group = listed.path("consumer_group_id").asText();
+      List<Position> stored = positions.get(group);
+      for (Position existing : stored == null ? List.<Position>of() : positions(client, group)) {
+        if (topics.contains(existing.partition().topic())
+            && Objects.requireNonNull(stored).removeIf(one -> one.partition().equals(existing.partition()))) {
+          notices.accept(existing.title(group) + " already has offset " + existing.offset() + ", which is kept");
+        }
+      }
+    }
+  }
+
+  /** Reports each offset that is beyond the end of its restored partition. */
+  void reportLowered(Map<String, ? extends RestoredTopic> restored, Consumer<String> notices) {
+    positions.forEach((group, stored) -> stored.forEach(position -> {
+      RestoredTopic topic = restored.get(position.partition().topic());
+      if (topic != null && position.partition().number() < topic.partitionCount()) {
+        topic.reportIfLowered(position.title(group), position.partition().number(), position.offset(), notices);
+      }
+    }));
+  }
+
   /**
-   * Translates each group's offsets to the restored topics, whose offsets restart at 0, and stores them. If one group
-   * fails, the other groups are still restored before the failure is thrown.
+   * Translates each group's offsets to the restored topics, and stores them. If one group fails, the other groups are
+   * still restored before the failure is thrown.
+   *
+   * @param remedy how the user continues after a failure
    */
-  void restore(ClusterClient client, Map<String, TopicContents> restored) {
+  void restore(ClusterClient client, Map<String, ? extends RestoredTopic> restored, String remedy) {
     Map<String, CommandFailure> failures = new LinkedHashMap<>();
     positions.forEach((group, stored) -> {
       List<Position> translated = new ArrayList<>();
       for (Position position : stored) {
         Partition partition = position.partition();
-        TopicContents contents = restored.get(partition.topic());
+        RestoredTopic contents = restored.get(partition.topic());
         if (contents != null && partition.number() < contents.partitionCount()) {
           translated.add(new Position(partition, contents.translate(partition.number(), position.offset()),
               position.metadata(), position.start()));
@@ -114,8 +147,8 @@ final class StoredGroups {
       throw new CommandFailure(first.exitCode(),
           "the topics are restored, but the offsets of the groups " + String.join(", ", failures.keySet())
               + " are not: " + first.text(),
-          (first.exitCode() == ExitCode.CONFLICT ? "stop the consumers of these groups" : "fix the cause")
-              + ", delete the restored topics and run the restore again");
+          (first.exitCode() == ExitCode.CONFLICT ? "stop the consumers of these groups" : "fix the cause") + ", "
+              + remedy);
     }
   }
 

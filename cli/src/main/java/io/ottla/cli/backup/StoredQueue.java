@@ -116,6 +116,12 @@ record StoredQueue(Kind kind, String name, String topic, boolean sharesName, Obj
     return partition < positions.size() ? positions.get(partition) : 0;
   }
 
+  /** Returns the first offset of a partition that the queue had not read. */
+  long nextOffset(int partition) {
+    return checkpoint.isPresent() ? checkpoint.json().path(StoredCheckpoint.NEXT_OFFSETS).path(partition).asLong()
+        : position(partition);
+  }
+
   String title() {
     return address().title();
   }

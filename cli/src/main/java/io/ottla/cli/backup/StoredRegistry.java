@@ -14,6 +14,7 @@ import java.io.IOException;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /** The schema registry in a backup. A restore checks it before any change, and imports it before the topics. */
@@ -73,8 +74,8 @@ final class StoredRegistry {
   }
 
   /** Fails if the cluster cannot take the selected topics' schemas or validation settings. Changes nothing. */
-  static StoredRegistry check(Console console, ClusterClient client, BackupDirectory directory, JsonNode cluster,
-      List<JsonNode> topics, Restore.Options options) throws IOException {
+  static StoredRegistry check(Console console, ClusterClient client, @Nullable BackupDirectory directory,
+      JsonNode cluster, List<JsonNode> topics, Restore.Options options) throws IOException {
     Registry registry = new Registry(client, client.timeout());
     List<String> typed = topics.stream()
         .filter(topic -> RestoredSettings.VALIDATING.stream().anyMatch(topic.path("configs")::has))
@@ -97,7 +98,7 @@ final class StoredRegistry {
     try {
       registry.requireLevel("the backup contains registered schemas");
       RegistryImport pending = new RegistryImport(registry, wanted, RegistryImport.Purpose.RESTORE, console::printErr);
-      if (!cluster.path("cluster_id").asText().equals(client.clusterId())) {
+      if (directory != null && !cluster.path("cluster_id").asText().equals(client.clusterId())) {
         warnOfReusedIds(console, directory, typed, all, pending.target());
       }
       return new StoredRegistry(console, pending);
@@ -147,8 +148,11 @@ final class StoredRegistry {
   }
 
   /** Returns the topics' own subjects, and the subjects of all other schemas that their records use. */
-  private static Set<String> subjectsOf(List<String> topics, RegistryCopy all, BackupDirectory directory)
+  private static Set<String> subjectsOf(List<String> topics, RegistryCopy all, @Nullable BackupDirectory directory)
       throws IOException {
+    if (directory == null) { // The records are in a bucket, and may use any schema.
+      return all.versions().map(version -> version.key().subject()).collect(Collectors.toSet());
+    }
     Set<String> subjects = new HashSet<>();
     topics.forEach(topic -> subjects.addAll(List.of(topic + "-key", topic + "-value")));
     Set<Integer> others = new HashSet<>(all.ids());

@@ -19,7 +19,7 @@ import org.jspecify.annotations.Nullable;
  * The record counts, sizes and first timestamps of a topic in a backup, collected in one pass over its file. The pass
  * also validates the file before the restore changes the cluster.
  */
-final class TopicContents {
+final class TopicContents implements RestoredTopic {
   /**
    * The maximum on-disk overhead of a record in addition to its key, value and headers. It assumes that the record has
    * its own batch header and compression frame.
@@ -96,7 +96,8 @@ final class TopicContents {
     return contents;
   }
 
-  int partitionCount() {
+  @Override
+  public int partitionCount() {
     return partitions.size();
   }
 
@@ -104,7 +105,8 @@ final class TopicContents {
     return partitions.get(partition).records;
   }
 
-  boolean isEmpty() {
+  @Override
+  public boolean isEmpty() {
     return partitions.stream().allMatch(partition -> partition.records == 0);
   }
 
@@ -113,8 +115,8 @@ final class TopicContents {
     return new TopicContents(partitions, true);
   }
 
-  /** Returns the offset in the cluster's topic that follows a partition's last record in the backup. */
-  long end(int partition) {
+  @Override
+  public long end(int partition) {
     return inPlace ? partitions.get(partition).endOffset : records(partition);
   }
 
@@ -129,7 +131,8 @@ final class TopicContents {
    * Converts an original offset to the offset in the cluster's topic. In a restored topic, that is the number of
    * earlier records in the backup.
    */
-  long translate(int partition, long offset) {
+  @Override
+  public long translate(int partition, long offset) {
     if (inPlace) {
       return Math.min(offset, end(partition));
     }
@@ -137,21 +140,18 @@ final class TopicContents {
     return counted == null ? 0 : counted.getValue();
   }
 
-  /** Returns by how much the restore has lowered the offset of a partition's first record, or 0 if it has none. */
-  long shift(int partition) {
+  @Override
+  public long shift(int partition) {
     return inPlace ? 0 : partitions.get(partition).firstOffset;
   }
 
-  /**
-   * Returns the oldest timestamp among the first records of the partitions. Time-based retention deletes nothing until
-   * the first record of a partition has expired.
-   */
-  OptionalLong oldestFirstTimestamp() {
+  @Override
+  public OptionalLong oldestFirstTimestamp() {
     return partitions.stream().flatMapToLong(partition -> partition.firstTimestamp.stream()).min();
   }
 
-  /** Returns an upper bound of the largest partition's size on disk. */
-  long largestPartitionBytes() {
+  @Override
+  public long largestPartitionBytes() {
     return partitions.stream().mapToLong(partition -> partition.bytes).max().orElse(0);
   }
 }

@@ -30,7 +30,7 @@ import org.jspecify.annotations.Nullable;
  * earlier restore, the source topic, or an unrelated topic with the same name. The position of each partition's last
  * record distinguishes these cases.
  */
-final class TopicMatcher {
+final class TopicMatcher implements QueueTopics {
   private static final int MISMATCH = -1;
 
   private final ClusterClient client;
@@ -53,18 +53,18 @@ final class TopicMatcher {
     loaded.forEach(name -> matches.put(name, new Match(Objects.requireNonNull(stored.get(name)), true)));
   }
 
-  Map<String, TopicContents> stored() {
+  @Override
+  public Map<String, TopicContents> stored() {
     return stored;
   }
 
-  /** Returns a queue's topic. Fails if the cluster's topic has other records, for which positions have no meaning. */
-  TopicContents topic(String name) throws InterruptedException {
+  @Override
+  public TopicContents topic(String name) throws InterruptedException {
     return match(name).contents();
   }
 
-  /** Returns a dead-letter topic, or null unless it has the backup's records. */
-  @Nullable
-  TopicContents letters(String name, List<String> warnings) throws InterruptedException {
+  @Override
+  public @Nullable TopicContents letters(String name, List<String> warnings) throws InterruptedException {
     if (!stored.containsKey(name)) {
       return null;
     }

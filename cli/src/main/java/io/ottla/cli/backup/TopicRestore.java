@@ -36,19 +36,26 @@ final class TopicRestore {
 
   private final Console console;
   private final ClusterClient client;
-  private final BackupDirectory directory;
+  private final TemporarySettings temporary;
   private final Map<String, String> sourceDefaults;
   private final Restore.Options options;
   private final Topics topics;
   private final Maintenance maintenance;
 
-  /** @param sourceDefaults the cluster-wide settings in the backup */
-  TopicRestore(Console console, ClusterClient client, BackupDirectory directory, Map<String, String> sourceDefaults,
-      Restore.Options options) {
+  /** Chooses the settings that a topic has until its restore is complete. */
+  @FunctionalInterface
+  interface TemporarySettings {
+    Map<String, String> of(JsonNode topic, Map<String, String> sourceDefaults);
+  }
+
+  /** @param cluster the content of {@code cluster.json} */
+  TopicRestore(Console console, ClusterClient client, JsonNode cluster, Restore.Options options,
+      TemporarySettings temporary) {
     this.console = console;
     this.client = client;
-    this.directory = directory;
-    this.sourceDefaults = sourceDefaults;
+    this.temporary = temporary;
+    this.sourceDefaults = Restore.configs(cluster.path("configs"));
+    sourceDefaults.putAll(Restore.configs(cluster.path(Backup.READ_ONLY_CONFIGS)));
     this.options = options;
     this.topics = new Topics(client);
     this.maintenance = new Maintenance(client);
@@ -58,22 +65,43 @@ final class TopicRestore {
    * @param topic the topic's entry in {@code cluster.json}
    * @param paused whether retention and compaction stay disabled until {@link #resume}
    */
-  void restore(JsonNode topic, TopicContents contents, boolean paused) throws IOException, InterruptedException {
+  void restore(BackupDirectory directory, JsonNode topic, TopicContents contents, boolean paused)
+      throws IOException, InterruptedException {
     String name = topic.path("name").asText();
     console.printErr("restoring " + name);
     RestoredSettings settings = settings(topic, console::printErr);
     topics.create(new NewTopic(name, OptionalInt.of(contents.partitionCount()), OptionalInt.of(factor(topic)),
         settings.atCreation(paused)));
-    Map<String, String> inherited = settings.keepInheritedValues(sourceDefaults, maintenance.configs(name));
-    if (!inherited.isEmpty()) {
-      maintenance.alterConfigs(name, new Changes(inherited, List.of(), false));
-    }
-    load(name);
+    keepInheritedValues(name, settings);
+    load(directory, name);
     verify(name, contents);
     if (!paused) {
       keepRecords(settings, contents);
     }
     maintenance.alterConfigs(name, settings.afterLoading(paused));
+  }
+
+  /** Returns a topic with the settings that keep it paused, for a restore that does not produce its records. */
+  NewTopic pausedTopic(JsonNode topic) {
+    return new NewTopic(Restore.name(topic), OptionalInt.of(topic.path("partitions").asInt()),
+        OptionalInt.of(factor(topic)), settings(topic, _ -> {}).atCreation(true));
+  }
+
+  /** Gives a topic from {@link #pausedTopic} its final settings, except for those that delete records. */
+  void configure(JsonNode topic) {
+    RestoredSettings settings = settings(topic, console::printErr);
+    keepInheritedValues(Restore.name(topic), settings);
+    Changes changes = settings.afterLoading(true);
+    if (!changes.set().isEmpty() || !changes.reset().isEmpty()) {
+      maintenance.alterConfigs(Restore.name(topic), changes);
+    }
+  }
+
+  private void keepInheritedValues(String name, RestoredSettings settings) {
+    Map<String, String> inherited = settings.keepInheritedValues(sourceDefaults, maintenance.configs(name));
+    if (!inherited.isEmpty()) {
+      maintenance.alterConfigs(name, new Changes(inherited, List.of(), false));
+    }
   }
 
   /** Returns whether a restore has left a topic's retention and compaction disabled. */
@@ -92,7 +120,7 @@ final class TopicRestore {
   }
 
   /** Enables the retention and compaction of a paused topic. */
-  void resume(JsonNode topic, TopicContents contents) {
+  void resume(JsonNode topic, RestoredTopic contents) {
     String name = topic.path("name").asText();
     JsonNode described = maintenance.configs(name);
     RestoredSettings settings = settings(topic, _ -> {}); // the run that created the topic has reported these
@@ -102,7 +130,8 @@ final class TopicRestore {
   }
 
   private RestoredSettings settings(JsonNode topic, Consumer<String> notices) {
-    return new RestoredSettings(topic.path("name").asText(), Restore.configs(topic.path("configs")), factor(topic),
+    return new RestoredSettings(topic.path("name").asText(), Restore.configs(topic.path("configs")),
+        temporary.of(topic, sourceDefaults), factor(topic),
         console::printErr, notices);
   }
 
@@ -110,14 +139,14 @@ final class TopicRestore {
     return options.replicationFactor().orElse(topic.path("replication_factor").asInt());
   }
 
-  private void keepRecords(RestoredSettings settings, TopicContents contents) {
+  private void keepRecords(RestoredSettings settings, RestoredTopic contents) {
     if (!options.applyRetention()) {
       settings.keepRecords(contents.oldestFirstTimestamp(), contents.largestPartitionBytes(),
           Instant.now().toEpochMilli());
     }
   }
 
-  private void load(String topic) throws IOException, InterruptedException {
+  private void load(BackupDirectory directory, String topic) throws IOException, InterruptedException {
     ProduceRun.Request request = new ProduceRun.Request(topic, InputOptions.BACKUP, null, Duration.ZERO, "all",
         IN_FLIGHT, BATCH_RECORDS, BATCH_BYTES, RETRY_FOR, false, false, false, false);
     try (InputStream records = directory.readRecords(topic)) {

@@ -149,8 +149,13 @@ public final class ClusterClient {
 
   /** Sends a request that changes state. It is not retried elsewhere once a server may have received it. */
   public Reply write(String method, String path, Object body) {
+    return write(method, path, body, timeout);
+  }
+
+  /** Same as {@link #write(String, String, Object)}, but with a separate timeout. */
+  public Reply write(String method, String path, Object body, Duration limit) {
     byte[] bytes = body instanceof String text && text.isEmpty() ? new byte[0] : bytes(body);
-    return call(new Call(method, path, JSON, JSON, bytes), false, timeout);
+    return call(new Call(method, path, JSON, JSON, bytes), false, limit);
   }
 
   private void reportWarnings(HttpHeaders headers) {

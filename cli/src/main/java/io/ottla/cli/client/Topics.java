@@ -149,7 +149,7 @@ public final class Topics {
     ClusterClient.checked(reply);
   }
 
-  private boolean exists(String name) {
+  public boolean exists(String name) {
     return client.read("/topics/" + ClusterClient.segment(name), ClusterClient.V2).ok();
   }
 

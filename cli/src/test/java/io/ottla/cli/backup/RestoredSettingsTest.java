@@ -3,6 +3,7 @@ package io.ottla.cli.backup;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.node.ArrayNode;
+import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.ottla.cli.terminal.Json;
 import java.util.ArrayList;
 import java.util.List;
@@ -18,7 +19,7 @@ class RestoredSettingsTest {
   private final ArrayNode described = Json.mapper().createArrayNode();
 
   private RestoredSettings settings(Map<String, String> stored, int replicationFactor) {
-    return new RestoredSettings("t", stored, replicationFactor, notes::add, notes::add);
+    return new RestoredSettings("t", stored, RestoredSettings.WHILE_LOADING, replicationFactor, notes::add, notes::add);
   }
 
   private void targetDefault(String name, String clusterName, String value, String builtIn) {
@@ -38,6 +39,30 @@ class RestoredSettingsTest {
         .isEqualTo(Map.of("cleanup.policy", "compact,delete", "max.message.bytes", "200"));
     assertThat(settings.afterLoading(false).reset()).contains("retention.ms", "retention.bytes",
         "message.timestamp.type");
+  }
+
+  @Test
+  void aCompactedTopicFromABucketStaysCompactedButRemovesNothingUntilItsPauseEnds() {
+    ObjectNode topic = Json.object();
+    topic.putObject("remote").put("kind", "COPY");
+    Map<String, String> sourceDefaults = Map.of("log.cleanup.policy", "compact", "log.remote.backup.enable", "true");
+    RestoredSettings settings = new RestoredSettings("t", Map.of(), RestoredSettings.fromBucket(topic, sourceDefaults),
+        1, notes::add, notes::add);
+    assertThat(settings.atCreation(true)).containsEntry("cleanup.policy", "compact")
+        .containsEntry("remote.backup.enable", "true")
+        .containsEntry("min.compaction.lag.ms", RestoredSettings.PAUSED_MS);
+
+    targetDefault("remote.backup.enable", "log.remote.backup.enable", "false", "false");
+    settings.keepInheritedValues(sourceDefaults, described);
+    assertThat(settings.afterLoading(true).set()).isEqualTo(Map.of("remote.backup.enable", "true"));
+    assertThat(settings.afterLoading(true).reset()).isEmpty();
+  }
+
+  @Test
+  void theDefaultThatTiersNewTopicsIsNotInherited() {
+    targetDefault("remote.storage.enable", "log.remote.storage.enable", "false", "false");
+    assertThat(settings(Map.of(), 1).keepInheritedValues(Map.of("log.remote.storage.enable", "true"), described))
+        .isEmpty();
   }
 
   @Test

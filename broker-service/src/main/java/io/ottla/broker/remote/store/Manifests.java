@@ -123,6 +123,11 @@ public final class Manifests {
    * @throws BucketException CORRUPT if there are eligible manifests, but none of them is complete
    */
   public @Nullable Stored findNewest(String directory, Predicate<Name> eligible) {
+    return findNewest(directory, eligible, 0);
+  }
+
+  /** Ignores the objects below an offset, which the returned manifest omits although the stored one may list them. */
+  public @Nullable Stored findNewest(String directory, Predicate<Name> eligible, long startOffset) {
     NavigableSet<Name> tried = new TreeSet<>(Name.OLDEST_FIRST);
     String firstProblem = null;
     for (int listing = 0; listing < MAX_LISTINGS; listing++) {
@@ -133,7 +138,7 @@ public final class Manifests {
       for (Name name : names.descendingSet()) {
         if (tried.add(name)) {
           try {
-            Manifest manifest = load(name.key());
+            Manifest manifest = load(name.key()).startingAt(startOffset, this::page);
             verify(manifest);
             return new Stored(name.key(), manifest);
           } catch (BucketException e) {

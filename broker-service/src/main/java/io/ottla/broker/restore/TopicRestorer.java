@@ -1,0 +1,111 @@
+package io.ottla.broker.restore;
+
+import io.ottla.broker.admin.AdminGateway;
+import io.ottla.broker.remote.bucket.BucketException;
+import io.ottla.broker.remote.format.Manifest;
+import io.ottla.broker.remote.format.ObjectKeys;
+import io.ottla.broker.remote.store.Manifests;
+import io.ottla.broker.restore.ManifestChooser.Choice;
+import io.ottla.common.error.ErrorCode;
+import io.ottla.common.id.TopicIdPartition;
+import io.ottla.common.metadata.MetadataImage;
+import io.ottla.common.metadata.TopicImage;
+import io.ottla.common.metadata.remote.RemoteLog;
+import io.ottla.common.metadata.remote.RemoteTopic;
+import io.ottla.common.random.RandomSource;
+import io.ottla.common.wire.admin.CreateTopicRequest;
+import io.ottla.common.wire.admin.RaiseProducerIdRequest;
+import io.ottla.common.wire.admin.RestoreTopicRequest;
+import java.util.List;
+import java.util.UUID;
+import java.util.function.IntFunction;
+import java.util.stream.Gatherers;
+import java.util.stream.IntStream;
+
+/**
+ * Creates a topic whose logs continue the objects of another cluster. It writes only manifests, and only below this
+ * cluster's id. Blocks; thread-safe.
+ */
+public final class TopicRestorer {
+  private static final int CONCURRENT_PARTITIONS = 8;
+  /** The source can have allocated producer ids after its last checkpoint, and uploaded their batches. */
+  static final long PRODUCER_ID_MARGIN = 1L << 32;
+
+  private final Manifests manifests;
+  private final ManifestChooser chooser;
+  private final AdminGateway controller;
+  private final RandomSource random;
+
+  /** @param controller sends requests as the broker itself */
+  public TopicRestorer(Manifests manifests, AdminGateway controller, RandomSource random) {
+    this.manifests = manifests;
+    this.chooser = new ManifestChooser(manifests);
+    this.controller = controller;
+    this.random = random;
+  }
+
+  /** Returns the logs that {@link #create} would give the topic. */
+  List<RestoredLog> preview(SourceTopic source) {
+    return forEach(source, partition -> chooser.choose(source, partition).log());
+  }
+
+  List<RestoredLog> create(MetadataImage image, String clusterId, CreateTopicRequest topic, SourceTopic source,
+      long nextProducerId) {
+    UUID id = random.nextUuid();
+    long generation = image.index();
+    List<Choice> choices = forEach(source, partition -> chooser.choose(source, partition));
+    int leaderEpoch = Math.addExact(choices.stream().mapToInt(Choice::leaderEpoch).max().orElse(-1), 1);
+    List<RemoteLog> logs = forEach(source, partition -> {
+      Choice choice = choices.get(partition);
+      Manifest manifest = choice.manifest();
+      if (manifest.endOffset() == 0) {
+        return RemoteLog.none(generation);
+      }
+      // A tiered log needs a manifest of its own, from which this cluster can be restored in turn.
+      return (choice.key() != null && source.kind() == RemoteTopic.Kind.COPY
+          ? new Manifests.Stored(choice.key(), manifest)
+          : manifests.write(ObjectKeys.directory(clusterId, new TopicIdPartition(id, partition)), leaderEpoch, 0,
+              generation, manifest, random::nextLong))
+          .toLog(generation);
+    });
+    if (image.nextProducerId() < nextProducerId + PRODUCER_ID_MARGIN) {
+      controller.administer(new RaiseProducerIdRequest(nextProducerId + PRODUCER_ID_MARGIN));
+    }
+    controller.administer(new RestoreTopicRequest(topic.withId(id, image.index()), leaderEpoch, source.kind(),
+        generation, source.origins(), logs));
+    return choices.stream().map(Choice::log).toList();
+  }
+
+  /** Returns the restored logs of a topic that an earlier request has created. Rejects any other topic. */
+  List<RestoredLog> describe(MetadataImage image, String clusterId, TopicImage topic, SourceTopic source) {
+    RemoteTopic remote = image.remote().topic(topic.id());
+    if (remote == null || !remote.origins().contains(source.origin())) {
+      throw ErrorCode.TOPIC_EXISTS.exception("Topic " + topic.name() + " already exists, and was not restored from "
+          + "this topic of cluster " + source.origin().clusterId() + ".");
+    }
+    return forEach(source, partition -> remote.kind() == RemoteTopic.Kind.TIERED
+        ? chooser.restoredPart(remote.log(partition), clusterId)
+        : describeCopy(source, partition));
+  }
+
+  /** The metadata does not keep the end of a download, and the source's copy is deleted after an adoption. */
+  private RestoredLog describeCopy(SourceTopic source, int partition) {
+    try {
+      RestoredLog found = chooser.choose(source, partition).log();
+      if (found.loss() == null) {
+        return found;
+      }
+    } catch (BucketException e) {
+      if (e.reason() != BucketException.Reason.CORRUPT) {
+        throw e;
+      }
+    }
+    SourceTopic.Log log = source.logs().get(partition);
+    return new RestoredLog(log.startOffset(), log.endOffset(), 0, null, null);
+  }
+
+  private static <T> List<T> forEach(SourceTopic source, IntFunction<T> task) {
+    return IntStream.range(0, source.logs().size()).boxed()
+        .gather(Gatherers.<Integer, T>mapConcurrent(CONCURRENT_PARTITIONS, task::apply)).toList();
+  }
+}

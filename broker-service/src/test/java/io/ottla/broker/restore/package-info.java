@@ -1,0 +1,4 @@
+@NullMarked
+package io.ottla.broker.restore;
+
+import org.jspecify.annotations.NullMarked;
