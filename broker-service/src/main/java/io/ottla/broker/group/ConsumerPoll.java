@@ -6,6 +6,7 @@ import io.ottla.broker.group.core.Assignment.Part;
 import io.ottla.broker.group.core.Poll;
 import io.ottla.broker.records.RecordGateway;
 import io.ottla.broker.records.fetch.PartitionRecords;
+import io.ottla.broker.records.routing.LeaderRouter;
 import io.ottla.broker.records.tail.TailFilter;
 import io.ottla.broker.runtime.Futures;
 import io.ottla.common.error.ErrorCode;
@@ -103,6 +104,12 @@ public final class ConsumerPoll implements AutoCloseable {
       // A half-full page is enough, because the next partition may have more than fits.
       boolean enough = !deliverable().isEmpty() && (count() >= request.maxRecords()
           || cursor.bytes() >= Math.min(request.settings().minBytes(), request.maxBytes() / 2));
+      OttlaException remote = cursor.remoteFailure();
+      long waitedMs = request.timeoutMs() - leftMs;
+      if (remote != null && deliverable().isEmpty() && resets.isEmpty()
+          && (leftMs <= 0 || !remote.code().retriable() || waitedMs >= LeaderRouter.MAX_BUCKET_WAIT_MS)) {
+        throw remote; // an empty response would look like the end of the topic
+      }
       // After a reset the poll does not wait: a client that gave up waiting would never learn of the reset.
       if (enough || !resets.isEmpty() || leftMs <= 0 || records.pollsEnded()) {
         return deliverable();

@@ -127,6 +127,7 @@ public final class OffsetReset {
   private Map<Integer, Long> offsets(String topic, List<Part> parts, OffsetSpec from, Isolation isolation) {
     List<ReadPosition> positions = parts.stream().map(part -> new ReadPosition(part.id().partition(), from)).toList();
     Map<Integer, Long> offsets = new HashMap<>();
+    boolean remote;
     try {
       // A limit of one record is enough, because the result also has the positions of the other partitions.
       TopicReadResult result = records.readNow(new TopicReadCommand(topic, positions, from, PAGE_BYTES, 1, 1, 1,
@@ -137,11 +138,18 @@ public final class OffsetReset {
         }
       });
       result.records().forEach(part -> offsets.put(part.partition(), part.records().getFirst().offset()));
+      remote = result.remoteFailure() != null;
     } catch (OttlaException e) {
       if (e.code() == ErrorCode.BUSY) {
         throw e;
       }
       // No leader is available, or the topic was deleted. The next poll retries.
+      remote = e.code().awaitsBucket() || e.code() == ErrorCode.REMOTE_OBJECT_CORRUPT;
+    }
+    if (remote && from instanceof OffsetSpec.Earliest) {
+      // The log start does not depend on the bucket, and the poll can report the error only from a position.
+      records.ranges(topic, positions.stream().map(ReadPosition::partition).toList(), HeldMemory.unlimited())
+          .forEach((partition, range) -> offsets.putIfAbsent(partition, range.beginning()));
     }
     return offsets;
   }

@@ -34,6 +34,7 @@ import java.util.function.Predicate;
 import java.util.function.ToIntBiFunction;
 import java.util.function.ToLongFunction;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
 /** The read positions of one {@link ConsumerPoll}, and the records that it has found at them. Not thread-safe. */
 final class PollCursor {
@@ -46,6 +47,7 @@ final class PollCursor {
   private Assignment assignment = new Assignment(0, false, List.of());
   private List<TopicRecords> found = List.of();
   private boolean incomplete;
+  private @Nullable OttlaException remoteFailure;
   private long maxHeapBytes = Long.MAX_VALUE;
   private Predicate<String> mayBeTruncated = _ -> false;
 
@@ -146,6 +148,12 @@ final class PollCursor {
     return incomplete;
   }
 
+  /** Returns why the last read could not get a partition's records from the bucket, or null. */
+  @Nullable
+  OttlaException remoteFailure() {
+    return remoteFailure;
+  }
+
   boolean isAt(TopicIdPartition partition, long offset) {
     PartitionCursor cursor = cursors.get(partition);
     return cursor != null && cursor.next == offset;
@@ -168,6 +176,7 @@ final class PollCursor {
     found = new ArrayList<>();
     cursors.values().forEach(cursor -> cursor.reached = cursor.next);
     incomplete = lacksPositions();
+    remoteFailure = null;
     long heldBefore = memory.bytes();
     for (List<PartitionCursor> topic : topics()) {
       long bytesLeft = maxBytes - bytes();
@@ -192,6 +201,9 @@ final class PollCursor {
           found = List.of();
           throw e;
         }
+        if (e.code().awaitsBucket() || e.code() == ErrorCode.REMOTE_OBJECT_CORRUPT) {
+          remoteFailure = e;
+        }
         incomplete = true; // the topic's leaders are unavailable, or it was deleted
       }
     }
@@ -209,6 +221,7 @@ final class PollCursor {
       found.add(new TopicRecords(topic.getFirst().part.topic(), result.topicId(), result.records()));
     }
     incomplete |= !result.unavailable().isEmpty();
+    remoteFailure = result.remoteFailure() == null ? remoteFailure : result.remoteFailure();
   }
 
   /** Returns the requested offsets that the read has skipped because they are out of range. */

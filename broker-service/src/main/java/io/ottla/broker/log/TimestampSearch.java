@@ -17,7 +17,7 @@ import org.jspecify.annotations.Nullable;
  * the time index only determines the batch at which the scan starts. The scan then checks batch headers, and the
  * records of each matching batch. This class is stateless and thread-safe.
  */
-final class TimestampSearch {
+public final class TimestampSearch {
   private TimestampSearch() {
   }
 
@@ -47,10 +47,23 @@ final class TimestampSearch {
     for (Segment segment : view.segments()) {
       high = Math.max(high, segment.largestTimestamp());
     }
+    return largest(Segment.NO_TIMESTAMP, high, probe -> find(view, probe, upTo, memory));
+  }
+
+  /** Finds the first record whose timestamp is at least the given one. */
+  @FunctionalInterface
+  public interface Probe<E extends Exception> {
+    Optional<OffsetAtTimestamp> find(long timestamp) throws E;
+  }
+
+  /** Returns the first of the records that have the largest timestamp in {@code (above, atMost]}. */
+  public static <E extends Exception> Optional<OffsetAtTimestamp> largest(long above, long atMost, Probe<E> search)
+      throws E {
     Optional<OffsetAtTimestamp> largest = Optional.empty();
-    long low = Segment.NO_TIMESTAMP;
+    long low = above;
+    long high = atMost;
     for (long probe = high; low < high; probe = high - ((high - low - 1) >>> 1)) {
-      Optional<OffsetAtTimestamp> found = find(view, probe, upTo, memory);
+      Optional<OffsetAtTimestamp> found = search.find(probe);
       if (found.isPresent()) {
         largest = found;
         low = found.get().timestamp();
@@ -80,7 +93,8 @@ final class TimestampSearch {
     return null;
   }
 
-  private static @Nullable OffsetAtTimestamp findIn(RecordBatch batch, long timestamp,
+  /** Returns the batch's first record in {@code [from, limit)} whose timestamp is at least the given one. */
+  public static @Nullable OffsetAtTimestamp findIn(RecordBatch batch, long timestamp,
       long from, long limit, RecordMemory memory) {
     return batch.<@Nullable OffsetAtTimestamp, RuntimeException>read(memory, cursor -> {
       while (cursor.next() && cursor.offset() < limit) {

@@ -15,40 +15,52 @@ import io.ottla.common.record.RecordBatches;
 import java.nio.ByteBuffer;
 import java.util.List;
 import java.util.Set;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
  * A point-in-time view of the part of a replica's log that consumers may read: the records below the high watermark,
  * or below the last stable offset for a consumer of committed transactions. Thread-safe.
  *
+ * @param remote the offsets that only the bucket has, which start at the log start
  * @param lastStable the last stable offset that belongs to {@code highWatermark}
  * @param proven whether the high watermark is known to be current; a newly elected leader may still have an outdated
  *     value
  * @param onFollower whether the offsets are those of an in-sync follower, which can lag behind the leader's
  */
-record CommittedLog(PartitionLog log, BrokerSession session, long logStart, long highWatermark, long lastStable,
+record CommittedLog(PartitionLog log, BrokerSession session, RemoteRange remote, long highWatermark, long lastStable,
     long logEnd, int leaderEpoch, boolean proven, boolean onFollower) {
   /** The size of the reads that search for the next visible record. */
   private static final int SKIP_PAGE_BYTES = 64 * 1024;
   /** One read skips about this many bytes of aborted records, and leaves the rest to the next read. */
   private static final int MAX_SKIPPED_BYTES = 4 * 1024 * 1024;
 
+  long logStart() {
+    return remote.start();
+  }
+
+  /** Resolves a position. A position by time is resolved only in the local log, whose files are then read. */
   long startOffset(OffsetSpec from, Isolation isolation) {
+    long logStart = logStart();
     long offset = switch (from) {
       case OffsetSpec.At at -> at.offset();
       case OffsetSpec.Earliest _ -> logStart;
       case OffsetSpec.BeforeEnd end -> Math.max(logStart, end(isolation) - end.count());
-      case OffsetSpec.AtTime time -> log.reader().offsetForTimestamp(time.timestamp(), limit(isolation))
+      case OffsetSpec.AtTime time -> remote.checked(log.reader().offsetForTimestamp(time.timestamp(), limit(isolation)))
           .map(OffsetAtTimestamp::offset).orElseGet(() -> end(isolation));
     };
     if (offset < logStart) {
-      throw forConsumer(ErrorCode.OFFSET_TRIMMED.exception("offset " + offset + " is below log start " + logStart));
+      throw trimmed(offset);
     }
     if (offset > logEnd) {
       requireLease();
       throw forConsumer(ErrorCode.OFFSET_OUT_OF_RANGE.exception("offset " + offset + " is beyond log end " + logEnd));
     }
     return offset;
+  }
+
+  OttlaException trimmed(long offset) {
+    return forConsumer(ErrorCode.OFFSET_TRIMMED.exception("offset " + offset + " is below log start " + logStart()));
   }
 
   /**
@@ -124,6 +136,40 @@ record CommittedLog(PartitionLog log, BrokerSession session, long logStart, long
     }
   }
 
+  /** Like {@link #read}, for an offset of the {@link #remote} range. Does not access the log directory. */
+  ReadOutcome.Ok readRemote(long offset, Isolation isolation, int maxBytes, HeldMemory memory) {
+    RemoteRecords.Batches found = remote.read(offset, limit(isolation), memory.page(maxBytes), true, memory);
+    ByteBuffer batches = found.bytes();
+    if (!BatchFilter.vacateHidden(batches, aborted(found, isolation)) || RecordBatches.anyData(batches)) {
+      return found(offset, batches);
+    }
+    Skipped skipped = skipRemote(found.nextOffset(), isolation, memory);
+    return found(offset, placeholder(batches, skipped));
+  }
+
+  /** Like {@link #skipAborted}, as far as the chunk cache has the batches. */
+  private Skipped skipRemote(long from, Isolation isolation, HeldMemory memory) {
+    long next = from;
+    boolean compacted = false;
+    for (long skipped = 0; remote.contains(next) && skipped < MAX_SKIPPED_BYTES;) {
+      RemoteRecords.Batches page;
+      try {
+        page = remote.read(next, limit(isolation), SKIP_PAGE_BYTES, true, memory);
+      } catch (OttlaException e) {
+        break; // the next read waits for these batches, or reports the error
+      }
+      memory.add(-page.bytes().capacity());
+      long visible = BatchFilter.firstVisible(page.bytes(), aborted(page, isolation));
+      compacted |= BatchFilter.anyCompacted(page.bytes(), visible >= 0 ? visible : Long.MAX_VALUE);
+      if (visible >= 0 || !page.bytes().hasRemaining()) {
+        return new Skipped(Math.max(next, visible), compacted);
+      }
+      next = page.nextOffset();
+      skipped += page.bytes().remaining();
+    }
+    return new Skipped(next, compacted);
+  }
+
   /**
    * Returns the part of the empty placeholder at {@code offset} that lies below the limit, or an empty buffer if the
    * batch is no placeholder. After a restart, the high watermark and the last stable offset can be older than the last
@@ -150,9 +196,13 @@ record CommittedLog(PartitionLog log, BrokerSession session, long logStart, long
     if (!BatchFilter.vacateHidden(batches, aborted) || RecordBatches.anyData(batches)) {
       return batches;
     }
-    long base = slice.baseOffset();
-    Skipped skipped = aborted.isEmpty() ? skipEmpty(slice.nextOffset(), limit(isolation))
-        : skipAborted(slice.nextOffset(), memory);
+    return placeholder(batches, aborted.isEmpty() ? skipEmpty(slice.nextOffset(), limit(isolation))
+        : skipAborted(slice.nextOffset(), memory));
+  }
+
+  /** Returns one empty batch for batches without visible records and for the offsets that were skipped after them. */
+  private static ByteBuffer placeholder(ByteBuffer batches, Skipped skipped) {
+    long base = BatchFormat.baseOffset(batches, batches.position());
     return BatchFilter.placeholder(skipped.compacted() || BatchFilter.anyCompacted(batches, Long.MAX_VALUE), base,
         Math.min(skipped.next() - 1, base + Integer.MAX_VALUE),
         BatchFormat.partitionLeaderEpoch(batches, batches.position()));
@@ -201,17 +251,26 @@ record CommittedLog(PartitionLog log, BrokerSession session, long logStart, long
    * @throws SliceGoneException if the batches were compacted meanwhile
    */
   AbortedRanges aborted(ByteBuffer batches, LogSlice slice, Isolation isolation) {
+    return aborted(batches, isolation,
+        () -> log.reader().abortedTransactionsOf(BatchFilter.firstTransactional(batches), slice));
+  }
+
+  /** Returns the aborted transactions that have records in batches from the bucket. */
+  static AbortedRanges aborted(RemoteRecords.Batches batches, Isolation isolation) {
+    return aborted(batches.bytes(), isolation, batches::aborted);
+  }
+
+  private static AbortedRanges aborted(ByteBuffer batches, Isolation isolation,
+      Supplier<List<AbortedTransaction>> overlapping) {
     Set<Long> producers =
         isolation == Isolation.READ_COMMITTED ? BatchFilter.transactionalProducers(batches) : Set.of();
     if (producers.isEmpty()) {
       return AbortedRanges.NONE;
     }
-    List<AbortedTransaction> overlapping =
-        log.reader().abortedTransactionsOf(BatchFilter.firstTransactional(batches), slice);
-    return new AbortedRanges(overlapping.stream().filter(one -> producers.contains(one.producerId())).toList());
+    return new AbortedRanges(overlapping.get().stream().filter(one -> producers.contains(one.producerId())).toList());
   }
 
   private ReadOutcome.Ok found(long offset, ByteBuffer batches) {
-    return new ReadOutcome.Ok(offset, batches, highWatermark, lastStable, logStart, leaderEpoch);
+    return new ReadOutcome.Ok(offset, batches, highWatermark, lastStable, logStart(), leaderEpoch);
   }
 }

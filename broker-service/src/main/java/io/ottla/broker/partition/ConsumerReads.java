@@ -2,6 +2,7 @@ package io.ottla.broker.partition;
 
 import io.ottla.broker.log.LogClosedException;
 import io.ottla.broker.log.LogFailedException;
+import io.ottla.broker.log.OffsetAtTimestamp;
 import io.ottla.broker.log.PartitionLog;
 import io.ottla.broker.replica.FollowerReplica;
 import io.ottla.broker.replica.LeaderReplica;
@@ -9,6 +10,7 @@ import io.ottla.common.disk.DirectoryIo;
 import io.ottla.common.error.ErrorCode;
 import io.ottla.common.error.OttlaException;
 import io.ottla.common.memory.HeldMemory;
+import java.util.List;
 import java.util.OptionalInt;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
@@ -20,6 +22,9 @@ import org.jspecify.annotations.Nullable;
  * records waits as a delayed operation until the high watermark advances or the role ends. Thread-safe.
  */
 public final class ConsumerReads {
+  /** How long one read waits for downloads. A broker that forwards the read waits a second, and then retries. */
+  static final long REMOTE_WAIT_MS = 750;
+
   private final LocalReplica replica;
   private final PartitionLog log;
   private final DirectoryIo io;
@@ -42,9 +47,30 @@ public final class ConsumerReads {
       long maxWaitMs,
       HeldMemory memory) {
     try {
+      return RemotePending.retry(REMOTE_WAIT_MS, () -> start(from, isolation, maxBytes, minBytes, maxWaitMs, memory));
+    } catch (RemotePending e) {
+      return CompletableFuture.completedFuture(readFailure(e));
+    }
+  }
+
+  /** Reads without waiting for new records or for the bucket, and adds a download that it needs to a list. */
+  public ReadOutcome readNow(OffsetSpec from, Isolation isolation, int maxBytes, HeldMemory memory,
+      List<RemotePending> downloads) {
+    try {
+      return start(from, isolation, maxBytes, 0, 0, memory).join(); // a read with no wait time completes immediately
+    } catch (RemotePending e) {
+      downloads.add(e);
+      return readFailure(e);
+    }
+  }
+
+  private CompletableFuture<ReadOutcome> start(OffsetSpec from, Isolation isolation, int maxBytes, int minBytes,
+      long maxWaitMs, HeldMemory memory) {
+    try {
       CommittedLog committed = committed();
-      long offset = from instanceof OffsetSpec.AtTime
-          ? onDisk(committed, memory, () -> committed.startOffset(from, isolation))
+      long offset = from instanceof OffsetSpec.AtTime(long timestamp)
+          ? committed.remote().offsetForTimestamp(timestamp, committed.limit(isolation)).map(OffsetAtTimestamp::offset)
+              .orElseGet(() -> onDisk(committed, memory, () -> committed.startOffset(from, isolation)))
           : committed.startOffset(from, isolation);
       ReadOutcome.Ok found =
           find(committed, offset, isolation, maxBytes, maxWaitMs <= 0 ? 0 : Math.max(1, minBytes), memory);
@@ -63,6 +89,8 @@ public final class ConsumerReads {
         resume(read, retry, false);
       }
       return read.result();
+    } catch (RemotePending e) {
+      throw e;
     } catch (OttlaException | LogFailedException | LogClosedException e) {
       return CompletableFuture.completedFuture(readFailure(e));
     }
@@ -77,10 +105,17 @@ public final class ConsumerReads {
       int minBytes,
       HeldMemory memory) {
     long startNanos = System.nanoTime();
-    ReadOutcome.Ok found = offset >= committed.limit(isolation)
-        ? committed.read(offset, isolation, maxBytes, minBytes, memory)
-        : this.<ReadOutcome.@Nullable Ok>onDisk(committed, memory,
-            () -> committed.read(offset, isolation, maxBytes, minBytes, memory));
+    ReadOutcome.Ok found;
+    if (offset < committed.logStart()) { // the records were deleted while the read was delayed
+      throw committed.trimmed(offset);
+    } else if (offset >= committed.limit(isolation)) {
+      found = committed.read(offset, isolation, maxBytes, minBytes, memory);
+    } else if (committed.remote().contains(offset)) {
+      found = committed.readRemote(offset, isolation, maxBytes, memory);
+    } else {
+      found = this.<ReadOutcome.@Nullable Ok>onDisk(committed, memory,
+          () -> committed.read(offset, isolation, maxBytes, minBytes, memory));
+    }
     if (found != null) {
       recordRead(committed, found.batches().remaining(), System.nanoTime() - startNanos);
     }
@@ -92,8 +127,16 @@ public final class ConsumerReads {
     try {
       return committed.onFollower() ? io.requestOrAbandon(task, memory::retainUntil) : io.request(task);
     } catch (OttlaException e) {
-      throw committed.forConsumer(e);
+      throw committed.forConsumer(ofLocalRead(e));
     }
+  }
+
+  /**
+   * Converts the error of a read of the local files. The records that local retention deletes during a read are still
+   * in the bucket, so the consumer must not skip them. The retry finds out whether they are below the log start.
+   */
+  OttlaException ofLocalRead(OttlaException error) {
+    return error.code() == ErrorCode.OFFSET_TRIMMED && replica.remote() != null ? RemotePending.moved() : error;
   }
 
   static OttlaException followerIsHung() {
@@ -125,7 +168,9 @@ public final class ConsumerReads {
   }
 
   private CommittedLog committed(int leaderEpoch, boolean proven, boolean onFollower) {
-    return new CommittedLog(log, context.session(), log.logStartOffset(), replica.highWatermark(),
+    long localStart = log.logStartOffset();
+    RemoteRange remote = new RemoteRange(log, context.remote(), replica.remote(), replica.logStart(), localStart);
+    return new CommittedLog(log, context.session(), remote, replica.highWatermark(),
         replica.readableEnd(Isolation.READ_COMMITTED), log.logEndOffset(), leaderEpoch, proven, onFollower);
   }
 
@@ -144,7 +189,7 @@ public final class ConsumerReads {
   public boolean servesAsFollower(OffsetSpec from) {
     return !io.isReadStalled(DirectoryIo.SHORT_STALL_MS) && replica.lock().unlessStalled(DirectoryIo.SHORT_STALL_MS,
         () -> follower() != null && (!(from instanceof OffsetSpec.At(long offset))
-            || (offset >= log.logStartOffset() && offset <= log.logEndOffset())),
+            || (offset >= replica.logStart() && offset <= log.logEndOffset())),
         () -> false);
   }
 

@@ -17,6 +17,8 @@ import java.util.List;
 public record CoveringBatches(ByteBuffer batches, long end) {
   /** Ranges at up to this distance share one read, because the batches between them cost less than another read. */
   private static final int MAX_DISTANCE = 64;
+  /** A read from the bucket also copies the batches after the ranges, so it must not use a large size limit. */
+  private static final int REMOTE_PAGE_BYTES = 1024 * 1024;
 
   /** The offsets from {@code first} to {@code last}, both inclusive. */
   public record Range(long first, long last) {}
@@ -29,13 +31,31 @@ public record CoveringBatches(ByteBuffer batches, long end) {
    */
   public static CoveringBatches read(DirectPartition partition, List<Range> ranges, int maxBytes, boolean atLeastOne,
       HeldMemory memory) {
-    CommittedLog committed = partition.committed(-1);
-    long startNanos = System.nanoTime();
-    CoveringBatches found = partition.io()
-        .request(() -> partition.reading(() -> read(committed, ranges, maxBytes, atLeastOne, memory)));
-    partition.reads(ReplicaChoice.LEADER).recordRead(committed, found.batches().remaining(),
-        System.nanoTime() - startNanos);
-    return found;
+    return RemotePending.retry(ConsumerReads.REMOTE_WAIT_MS, () -> {
+      CommittedLog committed = partition.committed(-1);
+      long startNanos = System.nanoTime();
+      long first = ranges.getFirst().first();
+      if (first < committed.logStart()) {
+        throw committed.trimmed(first);
+      }
+      CoveringBatches found = committed.remote().contains(first)
+          ? readRemote(committed, ranges, maxBytes, atLeastOne, memory)
+          : partition.io()
+              .request(() -> partition.reading(() -> read(committed, ranges, maxBytes, atLeastOne, memory)));
+      partition.reads(ReplicaChoice.LEADER).recordRead(committed, found.batches().remaining(),
+          System.nanoTime() - startNanos);
+      return found;
+    });
+  }
+
+  /** Reads from one object. The caller returns the remaining ranges to their queue, and leases them again. */
+  private static CoveringBatches readRemote(CommittedLog committed, List<Range> ranges, int maxBytes,
+      boolean atLeastOne, HeldMemory memory) {
+    long from = ranges.getFirst().first();
+    long limit = committed.limit(Isolation.READ_COMMITTED);
+    RemoteRecords.Batches found =
+        committed.remote().read(from, limit, Math.min(memory.page(maxBytes), REMOTE_PAGE_BYTES), atLeastOne, memory);
+    return new CoveringBatches(needed(found.bytes(), ranges, 0), found.nextOffset());
   }
 
   private static CoveringBatches read(CommittedLog committed, List<Range> ranges, int maxBytes, boolean atLeastOne,

@@ -16,6 +16,7 @@ import io.ottla.common.disk.DirectoryIo;
 import io.ottla.common.error.ErrorCode;
 import io.ottla.common.error.OttlaException;
 import io.ottla.common.memory.HeldMemory;
+import io.ottla.common.metadata.remote.RemoteLog;
 import io.ottla.common.record.BatchFormat;
 import io.ottla.common.record.Compression;
 import io.ottla.common.record.LeaderTime;
@@ -290,35 +291,52 @@ public final class DirectPartition {
    * Looks up an offset. The result is empty if no record matches, and its timestamp is -1 unless it is a record's.
    *
    * @param readCommitted whether the log ends at the last stable offset instead of the high watermark
+   * @throws RemotePending if the lookup needs a download
    */
   public Optional<OffsetAtTimestamp> lookUp(OffsetQuery query, int leaderEpoch, boolean readCommitted,
       DecompressionLimit decompression) {
     CommittedLog committed = committed(leaderEpoch);
     LongSupplier end = () -> readCommitted ? committed.stableEnd() : committed.end();
+    RemoteRange remote = committed.remote();
+    RemoteLog tiered = remote.committed();
+    Optional<RemoteLog> uploaded = tiered == null || tiered.isEmpty() ? Optional.empty() : Optional.of(tiered);
     return switch (query) {
-      case OffsetQuery.Earliest _ -> Optional
-          .of(new OffsetAtTimestamp(committed.logStart(), TimestampRules.NONE, log.epochOf(committed.logStart())));
+      case OffsetQuery.Earliest _ -> Optional.of(position(committed.logStart()));
+      case OffsetQuery.EarliestLocal _ -> Optional.of(position(Math.max(committed.logStart(), remote.localStart())));
       case OffsetQuery.Latest _ ->
           Optional.of(new OffsetAtTimestamp(end.getAsLong(), TimestampRules.NONE, committed.leaderEpoch()));
-      case OffsetQuery.InRemoteStorage _ -> Optional.empty();
-      case OffsetQuery.MaxTimestamp _ ->
-          search(decompression, () -> log.reader().offsetOfMaxTimestamp(end.getAsLong()));
-      case OffsetQuery.AtTime(long timestamp) ->
-          search(decompression, () -> log.reader().offsetForTimestamp(timestamp, end.getAsLong()));
+      case OffsetQuery.LastUploaded _ ->
+          uploaded.map(one -> new OffsetAtTimestamp(one.endOffset() - 1, TimestampRules.NONE, one.lastEpoch()));
+      case OffsetQuery.FirstToUpload _ -> uploaded.map(one -> position(one.endOffset()));
+      case OffsetQuery.MaxTimestamp _ -> decompression.run(() -> remote
+          .offsetOfMaxTimestamp(search(remote, () -> log.reader().offsetOfMaxTimestamp(end.getAsLong())),
+              end.getAsLong()));
+      case OffsetQuery.AtTime(long timestamp) -> decompression.run(() -> remote
+          .offsetForTimestamp(timestamp, end.getAsLong())
+          .or(() -> search(remote, () -> log.reader().offsetForTimestamp(timestamp, end.getAsLong()))));
     };
   }
 
-  private <T> T search(DecompressionLimit decompression, Supplier<T> search) {
-    return decompression.run(() -> io().request(() -> reading(search)));
+  /** The epoch of an offset below the local log is unknown, so that the lookup does not depend on the bucket. */
+  private OffsetAtTimestamp position(long offset) {
+    return new OffsetAtTimestamp(offset, TimestampRules.NONE, log.epochOf(offset));
   }
 
-  /** Returns where an epoch ends in this log, or empty if the epoch is undefined or newer than the leader's. */
+  private Optional<OffsetAtTimestamp> search(RemoteRange remote, Supplier<Optional<OffsetAtTimestamp>> search) {
+    return remote.checked(io().request(() -> reading(search)));
+  }
+
+  /**
+   * Returns where an epoch ends in this log, or empty if the epoch is undefined or newer than the leader's.
+   *
+   * @throws RemotePending if the lookup needs a download
+   */
   public Optional<EpochEnd> endOfEpoch(int epoch, int leaderEpoch) {
     return endOfEpoch(committed(leaderEpoch), epoch);
   }
 
   Optional<EpochEnd> endOfEpoch(CommittedLog committed, int epoch) {
-    return epoch < 0 || epoch > committed.leaderEpoch() ? Optional.empty() : Optional.of(log.endOffsetForEpoch(epoch));
+    return epoch < 0 || epoch > committed.leaderEpoch() ? Optional.empty() : Optional.of(committed.remote().endOfEpoch(epoch));
   }
 
   /** Returns the state of the partition's idempotent producers. */

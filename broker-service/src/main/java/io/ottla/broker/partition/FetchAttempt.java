@@ -11,6 +11,7 @@ import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
@@ -25,6 +26,11 @@ public final class FetchAttempt {
   /** The partitions with a valid position, and those of them that have records after the position. */
   private final List<Source> sources;
   private final List<Source> readable = new ArrayList<>();
+  /** The partitions whose position is in the bucket. */
+  private final List<Source> tiered = new ArrayList<>();
+  /** The downloads that the partitions without a result wait for. */
+  private final List<RemotePending> downloads = new CopyOnWriteArrayList<>();
+  private volatile boolean lacksRemoteRecords;
   private final ReplicaSelector selector;
   private long bytesLeft;
   private boolean hasRecords;
@@ -60,13 +66,27 @@ public final class FetchAttempt {
   public void add(DirectPartition partition, FetchPosition position) {
     CommittedLog committed = partition.committed(position.leaderEpoch(), selector.local());
     Source source = new Source(results.size(), partition, committed, position);
+    try {
+      validateAndAdd(source);
+    } catch (OttlaException e) {
+      if (!waitsForBucket(e)) {
+        throw e;
+      }
+      sources.add(source);
+      results.add(nothing(source));
+    }
+  }
+
+  private void validateAndAdd(Source source) {
+    CommittedLog committed = source.committed();
+    FetchPosition position = source.position();
     if (committed.onFollower()) {
       requireServable(source);
       add(source);
       return;
     }
     if (position.lastFetchedEpoch() >= 0 && position.offset() >= committed.logStart()) {
-      EpochEnd end = partition.endOfEpoch(committed, position.lastFetchedEpoch())
+      EpochEnd end = source.partition().endOfEpoch(committed, position.lastFetchedEpoch())
           .orElseThrow(() -> new OttlaException(ErrorCode.OFFSET_OUT_OF_RANGE, "the last fetched epoch is unknown"));
       if (end.epoch() < position.lastFetchedEpoch() || end.endOffset() < position.offset()) {
         results.add(
@@ -101,7 +121,7 @@ public final class FetchAttempt {
 
   private void add(Source source) {
     if (source.position().offset() < source.limit()) {
-      readable.add(source);
+      (source.committed().remote().contains(source.position().offset()) ? tiered : readable).add(source);
     }
     sources.add(source);
     results.add(nothing(source));
@@ -115,12 +135,39 @@ public final class FetchAttempt {
     return sources;
   }
 
+  List<RemotePending> downloads() {
+    return downloads;
+  }
+
+  /**
+   * Records an error that only delays a partition, and returns whether it is one. The partition then has no records
+   * and no error, so the consumer keeps its position and does not refresh its metadata.
+   */
+  private boolean waitsForBucket(OttlaException error) {
+    if (error instanceof RemotePending download) {
+      downloads.add(download);
+    }
+    boolean waits = error.code().awaitsBucket();
+    if (waits) {
+      lacksRemoteRecords = true;
+    }
+    return waits;
+  }
+
+  /**
+   * Returns whether {@link #read} has found nothing to return because the bucket has not delivered the records. The
+   * fetch should then wait, or the consumer would repeat it without a pause.
+   */
+  public boolean isWaitingForBucket() {
+    return lacksRemoteRecords && !hasRecords && response.stream().allMatch(FetchResult.Ok.class::isInstance);
+  }
+
   /**
    * Returns whether the fetch should not wait: a partition has an error or a redirect, {@code minBytes} are
    * available, or a partition has more records than one response can contain.
    */
   public boolean isReady(int minBytes) {
-    if (sources.isEmpty() || sources.size() < results.size() || minBytes <= 0) {
+    if (sources.isEmpty() || sources.size() < results.size() || minBytes <= 0 || !tiered.isEmpty()) {
       return true;
     }
     if (minBytes <= BatchFormat.RECORDS) {
@@ -139,17 +186,28 @@ public final class FetchAttempt {
    * limits. Low memory reduces the response.
    */
   public List<FetchResult> read(int maxBytes, HeldMemory memory) {
-    if (abandoned == null && !readable.isEmpty()) {
+    if (abandoned == null && !(readable.isEmpty() && tiered.isEmpty())) {
       bytesLeft = Math.max(1, memory.page(maxBytes));
-      forEachReadable(source -> {
+      Consumer<Source> visit = source -> {
         long startNanos = System.nanoTime();
-        FetchResult.Ok found = read(source, memory);
+        FetchResult.Ok found = source.committed().remote().contains(source.position().offset())
+            ? readRemote(source, memory) : read(source, memory);
         ByteBuffer batches = found.batches();
         source.reads().recordRead(source.committed(), batches.remaining(), System.nanoTime() - startNanos);
         results.set(source.index(), found);
         bytesLeft -= batches.remaining();
         hasRecords |= batches.hasRemaining();
-      });
+      };
+      // Clients rotate their partitions, so the kind that the request starts with goes first and neither kind starves.
+      boolean tieredFirst =
+          readable.isEmpty() || (!tiered.isEmpty() && tiered.getFirst().index() < readable.getFirst().index());
+      if (tieredFirst) {
+        visitAll(tiered, visit);
+      }
+      forEachReadable(visit);
+      if (!tieredFirst && abandoned == null) {
+        visitAll(tiered, visit);
+      }
     }
     if (abandoned != null) {
       memory.retainUntil(abandoned);
@@ -187,6 +245,30 @@ public final class FetchAttempt {
       }
       memory.hold(held);
       offset = source.committed().log().reader().skipEmpty(slice.nextOffset(), source.limit());
+    }
+  }
+
+  /** Like {@link #read(Source, HeldMemory)}, for a position in the bucket. */
+  private FetchResult.Ok readRemote(Source source, HeldMemory memory) {
+    RemoteRange remote = source.committed().remote();
+    int limit = Math.clamp(bytesLeft, 0, Math.max(0, source.position().maxBytes()));
+    long offset = source.position().offset();
+    while (true) {
+      long held = memory.bytes();
+      RemoteRecords.Batches batches;
+      try {
+        batches = remote.read(offset, source.limit(), limit, !hasRecords, memory);
+      } catch (OttlaException e) {
+        if (hasRecords && e.code() == ErrorCode.BUSY) {
+          return nothing(source);
+        }
+        throw e;
+      }
+      offset = batches.nextOffset();
+      if (BatchFilter.removeEmpty(batches.bytes()) || !batches.bytes().hasRemaining() || !remote.contains(offset)) {
+        return found(source.committed(), batches.bytes(), CommittedLog.aborted(batches, source.position().isolation()));
+      }
+      memory.hold(held);
     }
   }
 
@@ -247,7 +329,10 @@ public final class FetchAttempt {
           return true;
         });
       } catch (OttlaException e) {
-        results.set(source.index(), new FetchResult.Failed(source.committed().forConsumer(e).code()));
+        OttlaException error = source.reads().ofLocalRead(e);
+        if (!waitsForBucket(error)) {
+          results.set(source.index(), new FetchResult.Failed(source.committed().forConsumer(error).code()));
+        }
         succeeded = false;
       }
     }

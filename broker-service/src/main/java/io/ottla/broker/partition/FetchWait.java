@@ -27,8 +27,8 @@ public final class FetchWait {
   }
 
   /**
-   * Waits until one of the attempt's partitions has new committed records or this broker no longer serves it. If the
-   * purgatory is full, waits for one polling interval instead.
+   * Waits until one of the attempt's partitions has new committed records, this broker no longer serves it, or a
+   * download for it ends. If the purgatory is full, waits for one polling interval instead.
    */
   public void await(FetchAttempt attempt, long maxWaitMs) {
     Purgatory purgatory = attempt.sources().getFirst().partition().purgatory();
@@ -46,6 +46,7 @@ public final class FetchWait {
           return;
         }
       }
+      attempt.downloads().forEach(download -> download.ended().thenRun(poll::wake));
       if (!cancelled) {
         block(poll.result(), maxWaitMs);
       }

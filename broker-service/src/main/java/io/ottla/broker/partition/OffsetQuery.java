@@ -8,8 +8,14 @@ public sealed interface OffsetQuery {
   /** The high watermark. */
   record Latest() implements OffsetQuery {}
 
-  /** An offset that only a topic with tiered storage has. No record matches. */
-  record InRemoteStorage() implements OffsetQuery {}
+  /** The first offset on the leader's disk. */
+  record EarliestLocal() implements OffsetQuery {}
+
+  /** The last offset in the bucket, if there is one. */
+  record LastUploaded() implements OffsetQuery {}
+
+  /** The offset after {@link LastUploaded}, if there is one. */
+  record FirstToUpload() implements OffsetQuery {}
 
   /** The first of the records that have the largest timestamp. */
   record MaxTimestamp() implements OffsetQuery {}

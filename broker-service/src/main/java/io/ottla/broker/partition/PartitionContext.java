@@ -22,17 +22,18 @@ import io.ottla.broker.replica.port.BrokerStates;
  *     the originals
  * @param observer receives partition events for metrics
  * @param startCommits commits the new start of a tiered log
+ * @param remote reads tiered records. Unlike the other services, it blocks while it reads the files of its cache
  */
 public record PartitionContext(BrokerClock clock, BrokerSession session, BrokerStates brokers, boolean flushBeforeAck,
     Purgatory purgatory, Consumer<LocalReplica> flusher, BiConsumer<LocalReplica, IsrProposal> isr,
     BiConsumer<LocalReplica, LogFailedException> logFailures, Consumer<Throwable> fatal, LongAdder duplicates,
-    PartitionObserver observer, LogStartCommits startCommits) {
-  /** Creates the context of a broker that cannot delete the records of tiered partitions. */
+    PartitionObserver observer, LogStartCommits startCommits, RemoteRecords remote) {
+  /** Creates the context of a broker without tiered partitions. */
   public PartitionContext(BrokerClock clock, BrokerSession session, BrokerStates brokers, boolean flushBeforeAck,
       Purgatory purgatory, Consumer<LocalReplica> flusher, BiConsumer<LocalReplica, IsrProposal> isr,
       BiConsumer<LocalReplica, LogFailedException> logFailures, Consumer<Throwable> fatal, LongAdder duplicates,
       PartitionObserver observer) {
     this(clock, session, brokers, flushBeforeAck, purgatory, flusher, isr, logFailures, fatal, duplicates, observer,
-        LogStartCommits.NONE);
+        LogStartCommits.NONE, RemoteRecords.NONE);
   }
 }

@@ -9,6 +9,7 @@ import io.ottla.broker.partition.PartitionReader;
 import io.ottla.broker.partition.Purgatory;
 import io.ottla.broker.partition.ReadOutcome;
 import io.ottla.broker.partition.ReadPosition;
+import io.ottla.broker.partition.RemotePending;
 import io.ottla.broker.partition.ReplicaChoice;
 import io.ottla.common.error.ErrorCode;
 import io.ottla.common.id.TopicIdPartition;
@@ -24,6 +25,8 @@ import java.util.concurrent.CompletableFuture;
 final class LocalReader implements PartitionReader {
   /** Nothing wakes a consumer when a follower loses its lease or its leader's responses, so it must read again. */
   private static final long MAX_FOLLOWER_WAIT_MS = 5_000;
+  /** How long a read of several partitions waits for downloads. After 500 ms, other brokers skip this one as slow. */
+  private static final long REMOTE_WAIT_MS = 200;
 
   private final int brokerId;
   private final HostedPartitions partitions;
@@ -43,14 +46,28 @@ final class LocalReader implements PartitionReader {
       long maxWaitMs, HeldMemory memory) {
     Partition hosted = partitions.get(partition);
     return hosted == null
-        ? CompletableFuture.completedFuture(
-            new ReadOutcome.Failed(ErrorCode.NOT_LEADER, "broker " + brokerId + " does not host " + partition))
+        ? CompletableFuture.completedFuture(notHosted(partition))
         : hosted.reads(choice).read(from, isolation, maxBytes, minBytes, maxWaitMs, memory);
   }
 
   @Override
   public CompletableFuture<List<ReadOutcome>> readMany(UUID topicId, List<ReadPosition> positions, Isolation isolation,
       int maxBytes, HeldMemory memory) {
+    long deadlineNanos = RemotePending.deadline(REMOTE_WAIT_MS);
+    while (true) {
+      List<RemotePending> downloads = new ArrayList<>();
+      List<ReadOutcome> outcomes = readNow(topicId, positions, isolation, maxBytes, memory, downloads);
+      downloads.removeIf(RemotePending::isOverdue);
+      if (downloads.isEmpty()
+          || outcomes.stream().anyMatch(one -> one instanceof ReadOutcome.Ok found && found.batches().hasRemaining())
+          || !RemotePending.awaitAny(downloads, deadlineNanos)) {
+        return CompletableFuture.completedFuture(outcomes);
+      }
+    }
+  }
+
+  private List<ReadOutcome> readNow(UUID topicId, List<ReadPosition> positions, Isolation isolation, int maxBytes,
+      HeldMemory memory, List<RemotePending> downloads) {
     List<ReadOutcome> outcomes = new ArrayList<>(positions.size());
     int left = maxBytes;
     for (ReadPosition one : positions) {
@@ -58,14 +75,18 @@ final class LocalReader implements PartitionReader {
         break;
       }
       int share = Math.max(1, left / (positions.size() - outcomes.size()));
-      // A read with no wait time completes immediately, so join() does not block.
-      ReadOutcome outcome =
-          read(new TopicIdPartition(topicId, one.partition()), one.from(), isolation, share, 0, 0, memory)
-              .join();
+      TopicIdPartition partition = new TopicIdPartition(topicId, one.partition());
+      Partition hosted = partitions.get(partition);
+      ReadOutcome outcome = hosted == null ? notHosted(partition)
+          : hosted.reads(choice).readNow(one.from(), isolation, share, memory, downloads);
       left -= outcome instanceof ReadOutcome.Ok found ? found.batches().remaining() : 0;
       outcomes.add(outcome);
     }
-    return CompletableFuture.completedFuture(outcomes);
+    return outcomes;
+  }
+
+  private ReadOutcome notHosted(TopicIdPartition partition) {
+    return new ReadOutcome.Failed(ErrorCode.NOT_LEADER, "broker " + brokerId + " does not host " + partition);
   }
 
   @Override

@@ -293,6 +293,11 @@ public enum ErrorCode {
     return retriable;
   }
 
+  /** Returns whether a read has failed only because the bucket has not delivered its records yet. */
+  public boolean awaitsBucket() {
+    return this == REMOTE_READ_PENDING || this == REMOTE_STORAGE_UNAVAILABLE;
+  }
+
   public OttlaException exception(String message) {
     return new OttlaException(this, message);
   }

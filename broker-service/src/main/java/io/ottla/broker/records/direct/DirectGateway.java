@@ -181,8 +181,12 @@ public final class DirectGateway {
     while (true) {
       FetchAttempt attempt = attempt(command, authorize);
       long leftMs = deadlineMs - clock.millis();
-      if (leftMs <= 0 || wait.isCancelled() || attempt.isReady(command.minBytes())) {
-        return withLeaders(command, attempt.read(command.maxBytes(), memory));
+      boolean last = leftMs <= 0 || wait.isCancelled();
+      if (last || attempt.isReady(command.minBytes())) {
+        List<FetchResult> results = attempt.read(command.maxBytes(), memory);
+        if (last || !attempt.isWaitingForBucket()) {
+          return withLeaders(command, results);
+        }
       }
       wait.await(attempt, Math.min(leftMs, RECHECK_MS));
     }

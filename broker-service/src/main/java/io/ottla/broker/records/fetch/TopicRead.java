@@ -80,6 +80,11 @@ public final class TopicRead {
     ReadPosition position() {
       return new ReadPosition(partition, next);
     }
+
+    /** Returns whether the leader is downloading the records, and expects them shortly. */
+    boolean isPending() {
+      return failure != null && failure.code() == ErrorCode.REMOTE_READ_PENDING;
+    }
   }
 
   /** The index range, within the response's record list, that holds consecutive records of one partition. */
@@ -135,8 +140,10 @@ public final class TopicRead {
         if (router.nowMs() - beginMs > Math.max(waitMs, MAX_SKIP_MS) && reads.stream().anyMatch(read -> read.hasMore)) {
           return result(null);
         }
+        boolean awaitsDownloads = page.count() == 0 && router.nowMs() - beginMs < MAX_SKIP_MS && !router.pollsEnded();
         boolean hasSpace = !page.isFull() && page.bytes() < command.maxBytes() / 2;
-        requested = hasSpace ? reads.stream().filter(read -> read.hasMore && read.failure == null).toList() : List.of();
+        requested = hasSpace ? reads.stream()
+            .filter(read -> read.failure == null ? read.hasMore : awaitsDownloads && read.isPending()).toList() : List.of();
       }
       boolean enough = page.isFull() || page.bytes() >= command.maxBytes() / 2 || batchBytes >= command.minBytes();
       if (page.count() > 0 && enough) {
@@ -146,6 +153,9 @@ public final class TopicRead {
       ReadOutcome.Failed failure = reached ? null : reads.getFirst().failure;
       boolean over = router.pollsEnded() || (tries > 0 && command.check().isClientGone()) || (failure != null
           && (failure.code() == ErrorCode.BUSY || failure.code() == ErrorCode.NOT_AUTHORIZED));
+      OttlaException remote = page.count() == 0 ? remoteFailure() : null;
+      over |= remote != null
+          && (!remote.code().retriable() || router.nowMs() - beginMs >= LeaderRouter.MAX_BUCKET_WAIT_MS);
       long leftMs = over ? 0 : beginMs + (reached ? waitMs : Math.max(waitMs, leaderWaitMs)) - router.nowMs();
       if (leftMs <= 0) {
         if (failure != null) {
@@ -326,9 +336,25 @@ public final class TopicRead {
     List<Record> records = page.records();
     List<PartitionRecords> parts = runs.stream()
         .map(run -> new PartitionRecords(run.partition(), records.subList(run.from(), run.to()))).toList();
-    List<Integer> unavailable = reads.stream().filter(read -> read.failure != null).map(read -> read.partition).sorted()
-        .toList();
-    return new TopicReadResult(topicId, parts, next(), lost == null ? unavailable : List.of(), lost, hidden);
+    // A page with records does not look like the end of the topic, so a download in progress is not worth reporting.
+    List<Integer> unavailable = reads.stream()
+        .filter(read -> read.failure != null && !(read.isPending() && page.count() > 0)).map(read -> read.partition)
+        .sorted().toList();
+    return new TopicReadResult(topicId, parts, next(), lost == null ? unavailable : List.of(), lost, hidden,
+        lost == null && page.count() == 0 ? remoteFailure() : null);
+  }
+
+  /** Returns the error of a partition whose records the bucket has not delivered. A corrupt object comes first. */
+  private @Nullable OttlaException remoteFailure() {
+    OttlaException found = null;
+    for (PartitionRead read : reads) {
+      ReadOutcome.Failed failure = read.failure;
+      if (failure != null
+          && (failure.code() == ErrorCode.REMOTE_OBJECT_CORRUPT || (found == null && failure.code().awaitsBucket()))) {
+        found = failure.code().exception(failure.message());
+      }
+    }
+    return found;
   }
 
   /** Returns the next positions. A partition whose records did not fit comes first, so that no partition starves. */

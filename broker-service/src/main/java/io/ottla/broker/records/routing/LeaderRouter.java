@@ -36,6 +36,8 @@ import org.jspecify.annotations.Nullable;
  */
 public final class LeaderRouter {
   public static final long RESPONSE_GRACE_MS = 1_000;
+  /** How long a read retries while the bucket is unavailable, even if its timeout is longer. */
+  public static final long MAX_BUCKET_WAIT_MS = 20_000;
 
   private final BrokerView view;
   private final Supplier<@Nullable PartitionService> local;
@@ -113,6 +115,7 @@ public final class LeaderRouter {
       long maxWaitMs,
       long deadlineMs, HeldMemory memory, AccessCheck check) {
     long before = memory.bytes();
+    long beginMs = clock.millis();
     RetryBackoff backoff = backoff();
     while (true) {
       MetadataImage image = view.image();
@@ -132,7 +135,8 @@ public final class LeaderRouter {
       };
       // A read changes nothing, so it is also retried after an unknown outcome.
       boolean again = outcome instanceof ReadOutcome.Failed failed && failed.code().retriable()
-          && failed.code() != ErrorCode.BUSY;
+          && failed.code() != ErrorCode.BUSY
+          && !(failed.code().awaitsBucket() && clock.millis() - beginMs >= MAX_BUCKET_WAIT_MS);
       if (!again || !backoff.await(image, remaining(deadlineMs))) {
         return outcome;
       }

@@ -151,6 +151,7 @@ public final class TopicTail {
     try {
       result = filter == null ? records.readNow(command(session, positions, cursor.recordsLeft()), session.memory())
           : scan(positions, filter);
+      result.unlessCorrupt();
     } catch (OttlaException e) {
       return new Round(false, List.of(), e);
     }

@@ -70,48 +70,41 @@ public final class LogApis implements KafkaApi.Family {
 
   private ListOffsetsResponse listOffsets(KafkaCall call, ListOffsetsRequest request) {
     AuthorizedPartitions partitions = recordFacade.forKafkaClient(call.context());
+    short version = call.version();
     boolean readCommitted = request.isolationLevel() == IsolationLevel.READ_COMMITTED;
     ListOffsetsResponseData response = new ListOffsetsResponseData();
+    RemoteLookups lookups = new RemoteLookups();
     for (ListOffsetsTopic topic : request.topics()) {
       ListOffsetsTopicResponse ofTopic = new ListOffsetsTopicResponse().setName(topic.name());
       for (ListOffsetsPartition one : topic.partitions()) {
-        boolean duplicate =
-            request.duplicatePartitions().contains(new TopicPartition(topic.name(), one.partitionIndex()));
-        ListOffsetsPartitionResponse result = duplicate
-            ? new ListOffsetsPartitionResponse().setErrorCode(Errors.INVALID_REQUEST.code())
-            : listOffset(partitions, topic.name(), one, call.version(), readCommitted);
-        ofTopic.partitions().add(result.setPartitionIndex(one.partitionIndex()));
+        ListOffsetsPartitionResponse result =
+            new ListOffsetsPartitionResponse().setPartitionIndex(one.partitionIndex());
+        ofTopic.partitions().add(result);
+        OffsetQuery query = query(one.timestamp(), version);
+        if (request.duplicatePartitions().contains(new TopicPartition(topic.name(), one.partitionIndex()))) {
+          result.setErrorCode(Errors.INVALID_REQUEST.code());
+        } else if (query == null) {
+          result.setErrorCode(Errors.UNSUPPORTED_VERSION.code());
+        } else {
+          lookups.run(() -> partitions
+              .lookUp(topic.name(), one.partitionIndex(), query, one.currentLeaderEpoch(), readCommitted)
+              .ifPresent(found -> result.setOffset(found.offset()).setTimestamp(found.timestamp())
+                  .setLeaderEpoch(version >= 4 ? found.leaderEpoch() : -1)),
+              // OFFSET_NOT_AVAILABLE was introduced with version 5.
+              code -> result.setErrorCode(code == ErrorCode.OFFSET_NOT_AVAILABLE && version < 5
+                  ? Errors.LEADER_NOT_AVAILABLE.code()
+                  : PartitionErrors.of(code).code()));
+        }
       }
       response.topics().add(ofTopic);
     }
+    lookups.finish(request.timeoutMs());
     return new ListOffsetsResponse(response);
-  }
-
-  private static ListOffsetsPartitionResponse listOffset(AuthorizedPartitions partitions, String topic,
-      ListOffsetsPartition requested, short version, boolean readCommitted) {
-    ListOffsetsPartitionResponse result = new ListOffsetsPartitionResponse();
-    OffsetQuery query = query(requested.timestamp(), version);
-    if (query == null) {
-      return result.setErrorCode(Errors.UNSUPPORTED_VERSION.code());
-    }
-    try {
-      partitions.lookUp(topic, requested.partitionIndex(), query, requested.currentLeaderEpoch(), readCommitted)
-          .ifPresent(found -> result.setOffset(found.offset()).setTimestamp(found.timestamp())
-              .setLeaderEpoch(version >= 4 ? found.leaderEpoch() : -1));
-      return result;
-    } catch (OttlaException e) {
-      // OFFSET_NOT_AVAILABLE was introduced with version 5.
-      return result.setErrorCode(e.code() == ErrorCode.OFFSET_NOT_AVAILABLE && version < 5
-          ? Errors.LEADER_NOT_AVAILABLE.code()
-          : PartitionErrors.of(e.code()).code());
-    }
   }
 
   /** Returns the query for a timestamp, or null if the timestamp is a special value that the version does not have. */
   private static @Nullable OffsetQuery query(long timestamp, short version) {
-    // Without tiered storage, all records are local.
-    if (timestamp == ListOffsetsRequest.EARLIEST_TIMESTAMP
-        || (timestamp == ListOffsetsRequest.EARLIEST_LOCAL_TIMESTAMP && version >= 8)) {
+    if (timestamp == ListOffsetsRequest.EARLIEST_TIMESTAMP) {
       return new OffsetQuery.Earliest();
     }
     if (timestamp == ListOffsetsRequest.LATEST_TIMESTAMP) {
@@ -120,9 +113,14 @@ public final class LogApis implements KafkaApi.Family {
     if (timestamp == ListOffsetsRequest.MAX_TIMESTAMP && version >= 7) {
       return new OffsetQuery.MaxTimestamp();
     }
-    if ((timestamp == ListOffsetsRequest.LATEST_TIERED_TIMESTAMP && version >= 9)
-        || (timestamp == ListOffsetsRequest.EARLIEST_PENDING_UPLOAD_TIMESTAMP && version >= 11)) {
-      return new OffsetQuery.InRemoteStorage();
+    if (timestamp == ListOffsetsRequest.EARLIEST_LOCAL_TIMESTAMP && version >= 8) {
+      return new OffsetQuery.EarliestLocal();
+    }
+    if (timestamp == ListOffsetsRequest.LATEST_TIERED_TIMESTAMP && version >= 9) {
+      return new OffsetQuery.LastUploaded();
+    }
+    if (timestamp == ListOffsetsRequest.EARLIEST_PENDING_UPLOAD_TIMESTAMP && version >= 11) {
+      return new OffsetQuery.FirstToUpload();
     }
     return timestamp < 0 ? null : new OffsetQuery.AtTime(timestamp);
   }
@@ -130,20 +128,20 @@ public final class LogApis implements KafkaApi.Family {
   private OffsetsForLeaderEpochResponse epochEnds(KafkaCall call, OffsetsForLeaderEpochRequest request) {
     AuthorizedPartitions partitions = recordFacade.forKafkaClient(call.context());
     OffsetForLeaderEpochResponseData response = new OffsetForLeaderEpochResponseData();
+    RemoteLookups lookups = new RemoteLookups();
     for (OffsetForLeaderTopic topic : request.data().topics()) {
       OffsetForLeaderTopicResult ofTopic = new OffsetForLeaderTopicResult().setTopic(topic.topic());
       for (OffsetForLeaderPartition one : topic.partitions()) {
         EpochEndOffset result = new EpochEndOffset().setPartition(one.partition());
-        try {
-          partitions.endOfEpoch(topic.topic(), one.partition(), one.leaderEpoch(), one.currentLeaderEpoch())
-              .ifPresent(end -> result.setLeaderEpoch(end.leaderEpoch()).setEndOffset(end.offset()));
-        } catch (OttlaException e) {
-          result.setErrorCode(PartitionErrors.of(e.code()).code());
-        }
+        lookups.run(
+            () -> partitions.endOfEpoch(topic.topic(), one.partition(), one.leaderEpoch(), one.currentLeaderEpoch())
+                .ifPresent(end -> result.setLeaderEpoch(end.leaderEpoch()).setEndOffset(end.offset())),
+            code -> result.setErrorCode(PartitionErrors.of(code).code()));
         ofTopic.partitions().add(result);
       }
       response.topics().add(ofTopic);
     }
+    lookups.finish(0);
     return new OffsetsForLeaderEpochResponse(response);
   }
 

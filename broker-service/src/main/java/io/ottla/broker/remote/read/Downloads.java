@@ -1,0 +1,238 @@
+package io.ottla.broker.remote.read;
+
+import io.ottla.broker.partition.RemotePending;
+import io.ottla.common.error.ErrorCode;
+import io.ottla.common.process.NodeThreads;
+import io.ottla.common.time.MonotonicClock;
+import java.util.ArrayList;
+import java.util.Iterator;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.LinkedBlockingQueue;
+import java.util.concurrent.ThreadPoolExecutor;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
+import java.util.function.Supplier;
+import java.util.function.ToLongFunction;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * A loading LRU cache with its own threads. All readers of a key share one download, which continues when they stop
+ * waiting. A failure is cached briefly, so that readers do not flood a failing bucket. Thread-safe.
+ */
+final class Downloads<K, V> implements AutoCloseable {
+  /** After this time, readers stop treating a download as about to end. */
+  static final long OVERDUE_MS = 2_000;
+  /** After this time, a failure no longer predicts the result of the next attempt. */
+  private static final long FORGET_FAILURE_MS = 30_000;
+  private static final int QUEUED_PER_THREAD = 3;
+  private static final long IDLE_THREAD_SECONDS = 60;
+
+  /**
+   * @param name the name of the threads
+   * @param size returns what a value counts towards {@code maxBytes}
+   * @param onEvicted releases a value; it is called without the lock
+   */
+  record Shape<V>(String name, int threads, long maxBytes, int maxEntries, ToLongFunction<V> size,
+      Consumer<V> onEvicted) {}
+
+  private final class Entry {
+    private @Nullable V value;
+    private long bytes;
+    private boolean loading;
+    private boolean started;
+    private long sinceMs;
+    /** Completes when the download ends or, after a failure, when the next attempt may start. */
+    private CompletableFuture<Boolean> next = CompletableFuture.completedFuture(true);
+    private @Nullable DownloadFailure failure;
+  }
+
+  private final Shape<V> shape;
+  private final MonotonicClock clock;
+  private final long retryMs;
+  private final DownloadFailure.Reporter reporter;
+  private final ThreadPoolExecutor threads;
+  private final LinkedHashMap<K, Entry> entries = new LinkedHashMap<>(16, 0.75f, true);
+  private CompletableFuture<Boolean> anyEnded = new CompletableFuture<>();
+  private long bytes;
+  private int loading;
+  /** When a download last succeeded, or the first of the current downloads was requested. */
+  private long progressMs;
+
+  Downloads(Shape<V> shape, MonotonicClock clock, long retryMs, DownloadFailure.Reporter reporter) {
+    this.shape = shape;
+    this.clock = clock;
+    this.retryMs = retryMs;
+    this.reporter = reporter;
+    threads = new ThreadPoolExecutor(shape.threads(), shape.threads(), IDLE_THREAD_SECONDS, TimeUnit.SECONDS,
+        new LinkedBlockingQueue<>(), NodeThreads.daemons(shape.name()), new ThreadPoolExecutor.DiscardPolicy());
+    threads.allowCoreThreadTimeOut(true);
+  }
+
+  /**
+   * Returns the cached value. Otherwise, starts its download if possible, and throws.
+   *
+   * @param reservedBytes the space to free before the download starts
+   * @throws io.ottla.common.error.OttlaException {@link RemotePending}, or REMOTE_OBJECT_CORRUPT
+   */
+  synchronized V get(K key, long reservedBytes, Supplier<V> download) {
+    Entry entry = entries.get(key);
+    if (entry != null && entry.value != null) {
+      return entry.value;
+    }
+    if (entry == null || (!entry.loading && entry.next.isDone())) {
+      if (isSaturated()) {
+        throw pending(progressMs, anyEnded);
+      }
+      entry = start(key, entry, reservedBytes, download);
+    }
+    throw entry.failure != null ? entry.failure.forReader(entry.next)
+        : pending(entry.started ? entry.sinceMs : progressMs, entry.next);
+  }
+
+  /** Starts a download that no reader waits for, unless the key is known. Returns whether it has started. */
+  synchronized boolean prefetch(K key, long reservedBytes, Supplier<V> download) {
+    if (entries.containsKey(key) || isSaturated()) {
+      return false;
+    }
+    start(key, null, reservedBytes, download);
+    return true;
+  }
+
+  /** Returns the value if it is cached, and starts no download. */
+  synchronized @Nullable V peek(K key) {
+    Entry entry = entries.get(key);
+    return entry == null ? null : entry.value;
+  }
+
+  /** Returns a future that completes when no download of the key is in progress, or soon after. */
+  synchronized CompletableFuture<?> settled(K key) {
+    Entry entry = entries.get(key);
+    return entry != null && entry.loading ? entry.next : CompletableFuture.completedFuture(true);
+  }
+
+  /** Returns the number of downloads that are queued or running. */
+  synchronized int inProgress() {
+    return loading;
+  }
+
+  synchronized long bytes() {
+    return bytes;
+  }
+
+  /** Removes a value that has turned out to be unusable. */
+  void invalidate(K key, V value) {
+    synchronized (this) {
+      Entry entry = entries.get(key);
+      if (entry == null || !value.equals(entry.value)) {
+        return;
+      }
+      entries.remove(key);
+      bytes -= entry.bytes;
+    }
+    shape.onEvicted().accept(value);
+  }
+
+  /** Evicts values until this many bytes fewer are cached. */
+  void shrinkBy(long excess) {
+    List<V> evicted;
+    synchronized (this) {
+      evicted = evictTo(bytes - excess, null);
+    }
+    evicted.forEach(shape.onEvicted());
+  }
+
+  private boolean isSaturated() {
+    return loading >= QUEUED_PER_THREAD * shape.threads();
+  }
+
+  private RemotePending pending(long sinceMs, CompletableFuture<?> ended) {
+    return clock.millis() - sinceMs < OVERDUE_MS
+        ? new RemotePending(ErrorCode.REMOTE_READ_PENDING,
+            "The broker is downloading the records from tiered storage. Retry the request.", ended)
+        : new RemotePending(ErrorCode.REMOTE_STORAGE_UNAVAILABLE,
+            "The records are in tiered storage, and the bucket has not delivered them in time. Retry the request.",
+            ended);
+  }
+
+  private Entry start(K key, @Nullable Entry failed, long reservedBytes, Supplier<V> download) {
+    long nowMs = clock.millis();
+    Entry entry = new Entry();
+    entry.failure = failed != null && nowMs - failed.sinceMs < FORGET_FAILURE_MS ? failed.failure : null;
+    entry.loading = true;
+    entry.next = new CompletableFuture<>();
+    entries.put(key, entry);
+    progressMs = loading++ == 0 ? nowMs : progressMs;
+    threads.execute(() -> run(key, entry, reservedBytes, download));
+    return entry;
+  }
+
+  private void run(K key, Entry entry, long reservedBytes, Supplier<V> download) {
+    List<V> evicted;
+    DownloadFailure previous;
+    synchronized (this) {
+      entry.started = true;
+      entry.sinceMs = clock.millis();
+      previous = entry.failure;
+      evicted = resize(entry, reservedBytes);
+    }
+    evicted.forEach(shape.onEvicted());
+    try {
+      V value = download.get();
+      reporter.succeeded();
+      end(entry, value, null);
+    } catch (RuntimeException e) {
+      end(entry, null, reporter.failed(key, e, previous));
+    }
+  }
+
+  private void end(Entry entry, @Nullable V value, @Nullable DownloadFailure failure) {
+    List<V> evicted;
+    List<CompletableFuture<Boolean>> ended;
+    synchronized (this) {
+      ended = List.of(entry.next, anyEnded);
+      anyEnded = new CompletableFuture<>();
+      loading--;
+      entry.loading = false;
+      entry.value = value;
+      entry.failure = failure;
+      entry.sinceMs = clock.millis();
+      if (value == null) {
+        entry.next = new CompletableFuture<Boolean>().completeOnTimeout(true, retryMs, TimeUnit.MILLISECONDS);
+      } else {
+        progressMs = entry.sinceMs;
+      }
+      evicted = resize(entry, value == null ? 0 : shape.size().applyAsLong(value));
+    }
+    ended.forEach(future -> future.complete(true));
+    evicted.forEach(shape.onEvicted());
+  }
+
+  private List<V> resize(Entry entry, long newBytes) {
+    bytes += newBytes - entry.bytes;
+    entry.bytes = newBytes;
+    return evictTo(shape.maxBytes(), entry);
+  }
+
+  private List<V> evictTo(long maxBytes, @Nullable Entry kept) {
+    List<V> evicted = new ArrayList<>();
+    Iterator<Entry> oldestFirst = entries.values().iterator();
+    while ((bytes > maxBytes || entries.size() > shape.maxEntries()) && oldestFirst.hasNext()) {
+      Entry entry = oldestFirst.next();
+      if (!entry.loading && !entry.equals(kept)) {
+        oldestFirst.remove();
+        bytes -= entry.bytes;
+        if (entry.value != null) {
+          evicted.add(entry.value);
+        }
+      }
+    }
+    return evicted;
+  }
+
+  @Override
+  public void close() {
+    threads.shutdownNow();
+  }
+}

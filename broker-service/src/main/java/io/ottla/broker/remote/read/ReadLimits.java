@@ -1,0 +1,31 @@
+package io.ottla.broker.remote.read;
+
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The sizes and times of a broker's reads from the bucket.
+ *
+ * @param cacheBytes the size of the chunk cache on disk
+ * @param heapBytes the size of the cache for manifests and indexes
+ * @param chunkBytes the size of a download, which must be a multiple of the unit of an object's checksums
+ * @param maxPrefetches the number of chunk downloads in progress above which no prefetch starts
+ * @param retryMs the pause after a failed download
+ */
+public record ReadLimits(long cacheBytes, long heapBytes, int chunkBytes, int maxPrefetches, long retryMs) {
+  private static final int CHUNK_BYTES = 4 * 1024 * 1024;
+  /** With 100 ms to the first byte, this many chunks in flight sustain about 1 GB/s. */
+  static final int MAX_WINDOW = 32;
+  private static final int HEAP_SHARE = 32;
+  private static final long RETRY_MS = 500;
+
+  /** @param bytesPerSecond the rate limit, or null. Prefetches then delay a waiting reader by at most a second. */
+  public static ReadLimits of(long cacheBytes, long maxHeapBytes, @Nullable Long bytesPerSecond) {
+    return new ReadLimits(cacheBytes, maxHeapBytes / HEAP_SHARE, CHUNK_BYTES,
+        bytesPerSecond == null ? MAX_WINDOW : Math.clamp(bytesPerSecond / CHUNK_BYTES, 1, MAX_WINDOW), RETRY_MS);
+  }
+
+  /** Returns the number of download threads. Their chunks fill at most half of the cache, so each finds space. */
+  int threads() {
+    return Math.clamp(cacheBytes / chunkBytes / 2, 1, MAX_WINDOW * 3 / 2);
+  }
+}
