@@ -13,6 +13,7 @@ import io.ottla.broker.heap.HeapShare;
 import io.ottla.broker.http.outbound.DefaultResilience;
 import io.ottla.broker.lifecycle.BrokerState;
 import io.ottla.broker.partition.PartitionObserver;
+import io.ottla.broker.partition.RemoteRecords;
 import io.ottla.broker.partition.RetentionHolds;
 import io.ottla.cluster.kit.FreePorts;
 import io.ottla.cluster.kit.UnansweredException;
@@ -157,7 +158,7 @@ final class InProcessCluster implements AutoCloseable {
     groups.put(id, GroupWiring.addCoordinators(node, new GroupMemory(node.heap().account(HeapShare.GROUP_OFFSETS),
         node.heap().account(HeapShare.GROUP_CONSUMERS)), transactions));
     node.start(new BrokerNode.Ports(transactions, GroupCallCodec.endpoint(groups(id), node.endpointContext()),
-        RetentionHolds.NONE));
+        RetentionHolds.NONE, RemoteRecords.NONE));
   }
 
   /** Stops in order, as on SIGTERM. */

@@ -26,6 +26,7 @@ import io.ottla.broker.partition.Leadership;
 import io.ottla.broker.partition.LocalReplica;
 import io.ottla.broker.partition.OverdueTransaction;
 import io.ottla.broker.partition.PartitionService;
+import io.ottla.broker.partition.RemoteRecords;
 import io.ottla.broker.partition.RetentionHolds;
 import io.ottla.broker.partition.TransactionCheck;
 import io.ottla.broker.runtime.BrokerView;
@@ -95,9 +96,10 @@ public final class BrokerNode implements AutoCloseable {
    * @param transactions lets the leaders on this broker reach the transaction coordinators
    * @param embedded serves the coordinator requests that use a partition read as their envelope
    * @param holds lets retention and compaction wait for records that are still needed
+   * @param remote reads the records that are only in the bucket
    */
   public record Ports(TransactionCheck transactions, CoordinatorEndpoint<ForwardReadRequest, ?> embedded,
-      RetentionHolds holds) {}
+      RetentionHolds holds, RemoteRecords remote) {}
 
   /**
    * @param onFatal called once with an unrecoverable failure; it should stop the process

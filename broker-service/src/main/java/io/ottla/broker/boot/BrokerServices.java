@@ -88,7 +88,7 @@ final class BrokerServices {
     ReplicaManager manager = new ReplicaManager(new ReplicaManager.Parts(logDirs, logConfig, config.broker(), session,
         controllers, new PeerFetchCalls(peers), time, node.random(), onFailure, node.memory(), node.observer(),
         peers.eventLoop(), ports.transactions(), config.cleaner(), node.heap().account(HeapShare.COMPACTION),
-        ports.holds()));
+        ports.holds(), ports.remote()));
     replicas = manager;
     manager.start();
     coordinators.forEach(feature -> feature.topic().drive(feature.runtime()));

@@ -15,6 +15,7 @@ import io.ottla.broker.metrics.PartitionMetrics;
 import io.ottla.broker.metrics.ThrottleMetrics;
 import io.ottla.broker.metrics.TrafficRecorder;
 import io.ottla.broker.partition.PartitionObserver;
+import io.ottla.broker.partition.RemoteRecords;
 import io.ottla.broker.partition.RetentionHolds;
 import io.ottla.broker.records.ClusterRecordGateway;
 import io.ottla.broker.runtime.BrokerView;
@@ -32,6 +33,7 @@ import io.ottla.common.stream.StreamLoop;
 import io.ottla.common.time.MonotonicClock;
 import io.ottla.common.wire.replica.ForwardedMessages.ForwardReadRequest;
 import org.slf4j.LoggerFactory;
+import org.springframework.beans.factory.ObjectProvider;
 import org.springframework.boot.ssl.SslBundles;
 import org.springframework.boot.web.servlet.FilterRegistrationBean;
 import org.springframework.context.SmartLifecycle;
@@ -140,8 +142,11 @@ public class BrokerWiring {
   @Bean
   BrokerLifecycle brokerLifecycle(BrokerNode node, FilterRegistrationBean<ApiFilter> clients,
       ClusterRecordGateway records, TransactionVerifier transactions,
-      CoordinatorEndpoint<ForwardReadRequest, ?> embedded, RetentionHolds holds) {
-    return new BrokerLifecycle(node, new BrokerNode.Ports(transactions, embedded, holds), clients.getFilter(), records);
+      CoordinatorEndpoint<ForwardReadRequest, ?> embedded, RetentionHolds holds,
+      ObjectProvider<RemoteRecords> remote) {
+    return new BrokerLifecycle(node, 
+        new BrokerNode.Ports(transactions, embedded, holds, remote.getIfAvailable(() -> RemoteRecords.NONE)),
+        clients.getFilter(), records);
   }
 
   /**

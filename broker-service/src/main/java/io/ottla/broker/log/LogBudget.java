@@ -61,7 +61,7 @@ public final class LogBudget {
     return new LogBudget(segments, producers, guards, newSearches, clockMs);
   }
 
-  RecordMemory searches() {
+  public RecordMemory searches() {
     return searches;
   }
 

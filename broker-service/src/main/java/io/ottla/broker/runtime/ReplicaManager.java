@@ -39,6 +39,7 @@ import io.ottla.broker.partition.PartitionService;
 import io.ottla.broker.partition.Purgatory;
 import io.ottla.broker.partition.ReadOutcome;
 import io.ottla.broker.partition.ReadPosition;
+import io.ottla.broker.partition.RemoteRecords;
 import io.ottla.broker.partition.ReplicaChoice;
 import io.ottla.broker.partition.RetentionHolds;
 import io.ottla.broker.partition.TransactionCheck;
@@ -121,7 +122,7 @@ public final class ReplicaManager implements PartitionService, BrokerStates, Aut
       ControllerCalls controllers, LeaderFetchCalls leaders, BrokerClock clock,
       RandomSource random, Consumer<Throwable> fatal, MemoryBudget memory,
       PartitionObserver observer, EventLoop loop, TransactionCheck transactions, CleanerSettings cleaner,
-      HeapAccount cleanerMemory, RetentionHolds holds) {}
+      HeapAccount cleanerMemory, RetentionHolds holds, RemoteRecords remote) {}
 
   /** Creates the manager without starting its threads; see {@link #start}. */
   public ReplicaManager(Parts parts) {
@@ -143,7 +144,8 @@ public final class ReplicaManager implements PartitionService, BrokerStates, Aut
     this.fetchers = workers.fetchers();
     PartitionContext context = new PartitionContext(parts.clock(), session, this, sync, purgatory, workers.flusher(),
         workers.isr(), failures::logFailed, parts.fatal(), duplicates, parts.observer(),
-        new LogStartCommitter(parts.controllers(), session, task -> NodeThreads.startVirtual("ottla-log-start", task)));
+        new LogStartCommitter(parts.controllers(), session, task -> NodeThreads.startVirtual("ottla-log-start", task)),
+        parts.remote());
     TopicProblems problems = new TopicProblems();
     DirectoryTasks tasks = new DirectoryTasks(workers.disk());
     RecoveredLogs recovered = new RecoveredLogs(session, dirs, offline, failures);

@@ -17,6 +17,7 @@ import io.ottla.broker.partition.GroupCommit;
 import io.ottla.broker.partition.LogDir;
 import io.ottla.broker.partition.PartitionObserver;
 import io.ottla.broker.partition.Purgatory;
+import io.ottla.broker.partition.RemoteRecords;
 import io.ottla.broker.partition.RetentionHolds;
 import io.ottla.broker.replica.PartitionReplica;
 import io.ottla.broker.storage.IsolatedLogDirectory;
@@ -168,7 +169,7 @@ final class TestHost implements AutoCloseable {
     fetchers = stepped == null ? null : steppedFetchers();
     manager = new ReplicaManager(new ReplicaManager.Parts(dirs, LOGS, config.broker(), session, controllers, leaders,
         clock, new SecureRandomSource(), failures::add, MemoryBudget.unlimited(), PartitionObserver.NONE, loop,
-        (_, _, _, _) -> new CompletableFuture<>(), config.cleaner(), HeapAccount.unlimited(), RetentionHolds.NONE),
+        (_, _, _, _) -> new CompletableFuture<>(), config.cleaner(), HeapAccount.unlimited(), RetentionHolds.NONE, RemoteRecords.NONE),
         fetchers == null ? null : steppedWorkers(fetchers));
     manager.onStorageChange(news::release);
     if (stepped == null) {

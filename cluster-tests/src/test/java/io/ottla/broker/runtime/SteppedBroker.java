@@ -14,6 +14,7 @@ import io.ottla.broker.partition.LocalReplica;
 import io.ottla.broker.partition.LogDir;
 import io.ottla.broker.partition.PartitionObserver;
 import io.ottla.broker.partition.Purgatory;
+import io.ottla.broker.partition.RemoteRecords;
 import io.ottla.broker.partition.RetentionHolds;
 import io.ottla.broker.replica.IsrProposalResult;
 import io.ottla.broker.replica.PartitionReplica;
@@ -110,7 +111,7 @@ public final class SteppedBroker {
             (leader, request, timeout) -> new CompletableFuture<>(), clock, parts.random(),
             parts.fatal(), MemoryBudget.unlimited(), PartitionObserver.NONE, eventLoop,
             (_, _, _, _) -> new CompletableFuture<>(), parts.config().cleaner(), HeapAccount.unlimited(),
-            RetentionHolds.NONE),
+            RetentionHolds.NONE, RemoteRecords.NONE),
         new Workers(purgatory, this::requestFlush,
             (replica, proposal) -> proposals.add(replica.id(), new IsrLoop.Sent(replica, proposal)), fetchers,
             new Aside(parts.timer()), (_, actions) -> {

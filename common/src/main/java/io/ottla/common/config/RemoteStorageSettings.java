@@ -39,8 +39,11 @@ public record RemoteStorageSettings(
     @Doc("The directory for downloaded chunks, which the broker deletes at startup. Defaults to `remote-cache` in the "
         + "first log directory.")
     @Nullable Path cacheDir,
-    @Name("remote.storage.cache.bytes") @DefaultValue("1073741824") @Positive(message = "must be at least 1")
-    @Doc("The disk space in bytes for downloaded chunks.") long cacheBytes,
+    @Name("remote.storage.cache.bytes") @DefaultValue("1073741824")
+    @Min(value = 8 * 1024 * 1024, message = "must be at least 8388608, the size of two chunks")
+    @Doc("The disk space in bytes for downloaded chunks, at least 8 MiB. Allow 16 MiB for each partition that "
+        + "consumers read from the bucket concurrently.")
+    long cacheBytes,
     @Name("remote.storage.checkpoint.interval.ms") @DefaultValue("60000") @Positive(message = "must be at least 1")
     @Doc("The time in milliseconds between uploads of the cluster's state, if the state has changed.")
     long checkpointIntervalMs,
