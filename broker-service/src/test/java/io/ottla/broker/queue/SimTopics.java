@@ -154,7 +154,7 @@ public final class SimTopics implements RecordGateway {
       records.add(new PartitionRecords(position.partition(), found));
       next.add(new ReadPosition(position.partition(), new OffsetSpec.At(partition.after(from, found))));
     }
-    return new TopicReadResult(Objects.requireNonNull(command.topicId()), records, next, List.of(), null, hidden);
+    return new TopicReadResult(Objects.requireNonNull(command.topicId()), records, next, List.of(), null, hidden, null);
   }
 
   @Override

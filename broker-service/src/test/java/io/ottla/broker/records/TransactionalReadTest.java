@@ -19,6 +19,7 @@ import io.ottla.broker.records.fetch.ReadCommand;
 import io.ottla.broker.records.fetch.ReadResult;
 import io.ottla.broker.records.fetch.TopicReadCommand;
 import io.ottla.broker.records.fetch.TopicReadResult;
+import io.ottla.broker.remote.read.MemoryTier;
 import io.ottla.broker.runtime.SingleBroker;
 import io.ottla.broker.runtime.TransactionWriter;
 import io.ottla.common.memory.HeldMemory;
@@ -46,7 +47,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.ValueSource;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /** Every kind of read against a real leader whose log has committed, aborted and open transactions. */
 @Timeout(value = 120, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
@@ -57,13 +58,15 @@ class TransactionalReadTest {
 
   @TempDir
   private Path root;
+  private MemoryTier tier;
   private SingleBroker broker;
   private TransactionWriter log;
   private ClusterRecordGateway gateway;
 
   @BeforeEach
-  void start() throws Exception {
-    broker = new SingleBroker(root);
+  void start(@TempDir Path cache) throws Exception {
+    tier = new MemoryTier(cache);
+    broker = new SingleBroker(root, tier.reader);
     log = broker.transactional(ID);
     gateway = broker.gateway();
   }
@@ -71,6 +74,7 @@ class TransactionalReadTest {
   @AfterEach
   void stop() {
     broker.close();
+    tier.close();
   }
 
   private record Page(List<Long> offsets, long next) {}
@@ -115,8 +119,12 @@ class TransactionalReadTest {
   }
 
   private Page fetch(long from, int maxBytes, Isolation isolation) {
-    FetchResult.Ok found =
-        (FetchResult.Ok) attempt(from, maxBytes, isolation).read(ALL, HeldMemory.unlimited()).getFirst();
+    FetchAttempt attempt = attempt(from, maxBytes, isolation);
+    FetchResult.Ok found = (FetchResult.Ok) attempt.read(ALL, HeldMemory.unlimited()).getFirst();
+    if (attempt.isWaitingForBucket()) {
+      new FetchWait().await(attempt, LONG_WAIT_MS);
+      return fetch(from, maxBytes, isolation);
+    }
     assertThat(found.lastStableOffset()).isEqualTo(log.end(READ_COMMITTED));
     return filter(found, from);
   }
@@ -157,8 +165,8 @@ class TransactionalReadTest {
   }
 
   @ParameterizedTest
-  @ValueSource(longs = {1, 2, 3})
-  void everyStartOffsetAndSizeLimitYieldsExactlyTheVisibleRecords(long seed) {
+  @CsvSource({"1, 0", "2, 0", "3, 0", "1, 1", "2, 300", "3, 100000"})
+  void everyStartOffsetAndSizeLimitYieldsExactlyTheVisibleRecords(long seed, int remoteObjectBytes) {
     Random random = new Random(seed);
     for (int step = 0; step < 24; step++) {
       long producer = 1L + random.nextInt(3);
@@ -170,6 +178,10 @@ class TransactionalReadTest {
       }
     }
     log.abort(1).commit(2).send(1, 2).abort(3).send(3, 1).abort(3).plain(1);
+    if (remoteObjectBytes > 0) { // the markers of many transactions are in later objects than their records
+      long stableEnd = log.end(READ_COMMITTED);
+      broker.tier(tier, stableEnd, stableEnd - 4, remoteObjectBytes);
+    }
     for (Isolation isolation : Isolation.values()) {
       for (long from = 0; from <= log.end(READ_UNCOMMITTED); from++) {
         for (int bytes : new int[] {1, 150 + random.nextInt(400), 1 << 20}) {
@@ -183,6 +195,16 @@ class TransactionalReadTest {
         }
       }
     }
+  }
+
+  @Test
+  void oneReadPassesALongRunOfAbortedBatchesInTheBucket() {
+    for (int i = 0; i < 12; i++) {
+      log.send(1, 5);
+    }
+    log.abort(1).send(1, 1).commit(1);
+    broker.tier(tier, 63, 63, 500);
+    assertThat(read(command(OffsetSpec.earliest(), 1, 1, 0, READ_COMMITTED)).offsets()).containsExactly(61L);
   }
 
   @Test

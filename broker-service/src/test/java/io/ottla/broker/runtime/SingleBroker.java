@@ -12,10 +12,12 @@ import io.ottla.broker.partition.OffsetSpec;
 import io.ottla.broker.partition.PartitionService;
 import io.ottla.broker.partition.ReadOutcome;
 import io.ottla.broker.partition.ReadPosition;
+import io.ottla.broker.partition.RemoteRecords;
 import io.ottla.broker.records.ClusterRecordGateway;
 import io.ottla.broker.records.routing.GatewayLimits;
 import io.ottla.broker.records.typed.RecordValidator;
 import io.ottla.broker.registry.RegisteredSchemas;
+import io.ottla.broker.remote.read.MemoryTier;
 import io.ottla.broker.schema.SchemaValidator;
 import io.ottla.common.error.ErrorCode;
 import io.ottla.common.id.TopicIdPartition;
@@ -29,6 +31,7 @@ import io.ottla.common.metadata.MetadataRecord;
 import io.ottla.common.metadata.PartitionCountHistory;
 import io.ottla.common.metadata.PartitionState;
 import io.ottla.common.metadata.TopicImage;
+import io.ottla.common.metadata.remote.RemoteTopic;
 import io.ottla.common.metadata.settings.TopicTyping;
 import io.ottla.common.process.EventLoop;
 import io.ottla.common.record.Record;
@@ -79,7 +82,12 @@ public final class SingleBroker implements AutoCloseable {
   private volatile MetadataImage leaderImage = MetadataImage.EMPTY;
 
   public SingleBroker(Path root) throws IOException, InterruptedException {
+    this(root, RemoteRecords.NONE);
+  }
+
+  public SingleBroker(Path root, RemoteRecords remote) throws IOException, InterruptedException {
     host = new TestHost(root, 1);
+    host.remote = remote;
     Leases.grant(host.session);
     change(List.of(new MetadataRecord.FeatureLevel(MetadataLevel.FEATURE, MetadataLevel.KAFKA_PROTOCOL)));
   }
@@ -103,6 +111,17 @@ public final class SingleBroker implements AutoCloseable {
     change(List.of(new MetadataRecord.TopicRecord(id, TOPIC), new MetadataRecord.PartitionRecord(id, 0,
         PartitionState.created(List.of(1), List.of(1), List.of(new UUID(2, 1))))));
     return new TransactionWriter(host.manager, new TopicIdPartition(id, 0));
+  }
+
+  /** Makes the topic tiered, uploads the start of partition 0, and deletes the local records below an offset. */
+  public void tier(MemoryTier tier, long remoteEnd, long localStart, long objectBytes) {
+    TopicIdPartition id = new TopicIdPartition(topic().id(), 0);
+    PartitionLog stored = host.store.log(id).orElseThrow();
+    change(List.of(new MetadataRecord.FeatureLevel(MetadataLevel.FEATURE, MetadataLevel.RELEASE_0_3)));
+    change(List.of(new MetadataRecord.RemoteRecord.Topic(id.topicId(), RemoteTopic.Kind.TIERED, MemoryTier.GENERATION,
+        MemoryTier.GENERATION, List.of()),
+        new MetadataRecord.RemoteRecord.Log(id.topicId(), 0, tier.upload(id, stored, remoteEnd, objectBytes))));
+    stored.deletion().raiseLogStart(localStart, remoteEnd);
   }
 
   /** Adds partitions as the controller does. */
@@ -269,6 +288,12 @@ public final class SingleBroker implements AutoCloseable {
         int maxBytes, int minBytes,
         long maxWaitMs, HeldMemory memory) {
       return host.manager.read(partition, from, isolation, maxBytes, minBytes, maxWaitMs, memory);
+    }
+
+    @Override
+    public CompletableFuture<List<ReadOutcome>> readMany(UUID topicId, List<ReadPosition> positions,
+        Isolation isolation, int maxBytes, HeldMemory memory) {
+      return host.manager.readMany(topicId, positions, isolation, maxBytes, memory);
     }
 
     @Override

@@ -91,6 +91,7 @@ final class TestHost implements AutoCloseable {
   /** One permit for every time there was something new to tell the controllers about the logs. */
   final Semaphore news = new Semaphore(0);
   final Queue<Throwable> failures = new ConcurrentLinkedQueue<>();
+  volatile RemoteRecords remote = RemoteRecords.NONE;
 
   /** Broker 1, alone. */
   TestHost(Path root, long brokerEpoch) throws IOException, InterruptedException {
@@ -169,7 +170,8 @@ final class TestHost implements AutoCloseable {
     fetchers = stepped == null ? null : steppedFetchers();
     manager = new ReplicaManager(new ReplicaManager.Parts(dirs, LOGS, config.broker(), session, controllers, leaders,
         clock, new SecureRandomSource(), failures::add, MemoryBudget.unlimited(), PartitionObserver.NONE, loop,
-        (_, _, _, _) -> new CompletableFuture<>(), config.cleaner(), HeapAccount.unlimited(), RetentionHolds.NONE, RemoteRecords.NONE),
+        (_, _, _, _) -> new CompletableFuture<>(), config.cleaner(), HeapAccount.unlimited(), RetentionHolds.NONE, 
+        manifest -> this.remote.open(manifest)),
         fetchers == null ? null : steppedWorkers(fetchers));
     manager.onStorageChange(news::release);
     if (stepped == null) {

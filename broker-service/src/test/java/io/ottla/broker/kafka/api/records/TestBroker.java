@@ -33,11 +33,13 @@ import io.ottla.broker.partition.DelayedFetch;
 import io.ottla.broker.partition.GroupCommit;
 import io.ottla.broker.partition.LocalReplica;
 import io.ottla.broker.partition.LogDir;
+import io.ottla.broker.partition.LogStartCommits;
 import io.ottla.broker.partition.Partition;
 import io.ottla.broker.partition.PartitionContext;
 import io.ottla.broker.partition.PartitionObserver;
 import io.ottla.broker.partition.PendingFetchUpdates;
 import io.ottla.broker.partition.Purgatory;
+import io.ottla.broker.partition.RemoteRecords;
 import io.ottla.broker.queue.QueueAdmins;
 import io.ottla.broker.records.RecordFacade;
 import io.ottla.broker.records.RecordGatewayFactory;
@@ -61,6 +63,7 @@ import io.ottla.common.error.OttlaException;
 import io.ottla.common.id.TopicIdPartition;
 import io.ottla.common.metadata.MetadataImage;
 import io.ottla.common.metadata.MetadataRecord;
+import io.ottla.common.metadata.remote.RemoteLog;
 import io.ottla.common.process.EventLoop;
 import io.ottla.common.record.AppendLimits;
 import io.ottla.common.record.Compression;
@@ -148,6 +151,10 @@ final class TestBroker implements BrokerView, BrokerStates, AutoCloseable {
   private long followerRequests;
 
   TestBroker() {
+    this(RemoteRecords.NONE);
+  }
+
+  TestBroker(RemoteRecords remote) {
     store.start();
     dir = new LogDir("dir", new UUID(2, 1), store, new DirectoryState(disk), List.of(), io, "disk");
     dir.flushLoop().start();
@@ -171,7 +178,7 @@ final class TestBroker implements BrokerView, BrokerStates, AutoCloseable {
           public void redirected() {
             redirects.incrementAndGet();
           }
-        });
+        }, LogStartCommits.NONE, remote);
     metadata.add(new MetadataRecord.ProducerIds(1, brokerEpoch(1), ALLOCATED_IDS));
     acls(acl(Permission.ALLOW, AclOperation.ALL, PatternType.LITERAL, Acl.ANY));
     DirectGateway direct = direct();
@@ -254,6 +261,12 @@ final class TestBroker implements BrokerView, BrokerStates, AutoCloseable {
   void change(String topic, List<Integer> isr, @Nullable Integer leader, int minIsr) {
     metadata.change(id(topic, 0).topicId(), 0, isr, leader);
     apply(id(topic, 0), minIsr);
+  }
+
+  /** Applies the committed remote log of partition 0. */
+  void tier(String topic, RemoteLog remote) {
+    TopicIdPartition id = id(topic, 0);
+    partition(id).replica().apply(new PartitionView(image().partition(id.topicId(), 0).orElseThrow(), 1, remote, true));
   }
 
   private void apply(TopicIdPartition id, int minIsr) {
