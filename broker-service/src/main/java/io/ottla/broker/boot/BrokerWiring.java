@@ -144,7 +144,7 @@ public class BrokerWiring {
       ClusterRecordGateway records, TransactionVerifier transactions,
       CoordinatorEndpoint<ForwardReadRequest, ?> embedded, RetentionHolds holds,
       ObjectProvider<RemoteRecords> remote) {
-    return new BrokerLifecycle(node, 
+    return new BrokerLifecycle(node,
         new BrokerNode.Ports(transactions, embedded, holds, remote.getIfAvailable(() -> RemoteRecords.NONE)),
         clients.getFilter(), records);
   }

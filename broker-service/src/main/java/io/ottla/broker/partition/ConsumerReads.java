@@ -184,12 +184,13 @@ public final class ConsumerReads {
 
   /**
    * Returns whether this replica is a follower that can serve a read from the position. Only the leader decides that
-   * an offset is out of range.
+   * an offset is out of range, and where a tiered log starts, because a follower's metadata can be older than its log.
    */
   public boolean servesAsFollower(OffsetSpec from) {
     return !io.isReadStalled(DirectoryIo.SHORT_STALL_MS) && replica.lock().unlessStalled(DirectoryIo.SHORT_STALL_MS,
-        () -> follower() != null && (!(from instanceof OffsetSpec.At(long offset))
-            || (offset >= replica.logStart() && offset <= log.logEndOffset())),
+        () -> follower() != null && (from instanceof OffsetSpec.At(long offset)
+            ? offset >= Math.max(replica.logStart(), log.logStartOffset()) && offset <= log.logEndOffset()
+            : replica.remote() == null),
         () -> false);
   }
 

@@ -336,7 +336,8 @@ public final class DirectPartition {
   }
 
   Optional<EpochEnd> endOfEpoch(CommittedLog committed, int epoch) {
-    return epoch < 0 || epoch > committed.leaderEpoch() ? Optional.empty() : Optional.of(committed.remote().endOfEpoch(epoch));
+    return epoch < 0 || epoch > committed.leaderEpoch() ? Optional.empty()
+        : Optional.of(committed.remote().endOfEpoch(epoch));
   }
 
   /** Returns the state of the partition's idempotent producers. */

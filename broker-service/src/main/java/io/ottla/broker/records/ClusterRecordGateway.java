@@ -355,7 +355,8 @@ public final class ClusterRecordGateway implements RecordGateway {
 
   @Override
   public TopicReadResult readTopic(TopicReadCommand command, HeldMemory memory) {
-    return topicRead(command, !command.listedOnly(), replica, memory).run(command.timeoutMs(), limits.leaderWaitMs()).unlessCorrupt();
+    return topicRead(command, !command.listedOnly(), replica, memory).run(command.timeoutMs(), limits.leaderWaitMs())
+        .unlessCorrupt();
   }
 
   @Override

@@ -170,7 +170,7 @@ final class TestHost implements AutoCloseable {
     fetchers = stepped == null ? null : steppedFetchers();
     manager = new ReplicaManager(new ReplicaManager.Parts(dirs, LOGS, config.broker(), session, controllers, leaders,
         clock, new SecureRandomSource(), failures::add, MemoryBudget.unlimited(), PartitionObserver.NONE, loop,
-        (_, _, _, _) -> new CompletableFuture<>(), config.cleaner(), HeapAccount.unlimited(), RetentionHolds.NONE, 
+        (_, _, _, _) -> new CompletableFuture<>(), config.cleaner(), HeapAccount.unlimited(), RetentionHolds.NONE,
         manifest -> this.remote.open(manifest)),
         fetchers == null ? null : steppedWorkers(fetchers));
     manager.onStorageChange(news::release);

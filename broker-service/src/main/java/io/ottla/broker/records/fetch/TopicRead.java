@@ -143,7 +143,8 @@ public final class TopicRead {
         boolean awaitsDownloads = page.count() == 0 && router.nowMs() - beginMs < MAX_SKIP_MS && !router.pollsEnded();
         boolean hasSpace = !page.isFull() && page.bytes() < command.maxBytes() / 2;
         requested = hasSpace ? reads.stream()
-            .filter(read -> read.failure == null ? read.hasMore : awaitsDownloads && read.isPending()).toList() : List.of();
+            .filter(read -> read.failure == null ? read.hasMore : awaitsDownloads && read.isPending()).toList()
+            : List.of();
       }
       boolean enough = page.isFull() || page.bytes() >= command.maxBytes() / 2 || batchBytes >= command.minBytes();
       if (page.count() > 0 && enough) {

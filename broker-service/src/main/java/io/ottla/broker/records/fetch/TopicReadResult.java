@@ -18,7 +18,8 @@ import org.jspecify.annotations.Nullable;
  * @param remoteFailure if there are no records, the error of an unavailable partition whose records are in the bucket
  */
 public record TopicReadResult(UUID topicId, List<PartitionRecords> records, List<ReadPosition> next,
-    List<Integer> unavailable, @Nullable OttlaException lost, HiddenOffsets hidden, @Nullable OttlaException remoteFailure) {
+    List<Integer> unavailable, @Nullable OttlaException lost, HiddenOffsets hidden,
+    @Nullable OttlaException remoteFailure) {
   /** Creates the result of a read that has skipped no control batches or aborted records. */
   public TopicReadResult(UUID topicId, List<PartitionRecords> records, List<ReadPosition> next,
       List<Integer> unavailable, @Nullable OttlaException lost) {

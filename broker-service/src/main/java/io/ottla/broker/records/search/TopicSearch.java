@@ -153,7 +153,8 @@ public final class TopicSearch {
         page = session.access().records()
             .readNow(new TopicReadCommand(topic.name(), positions, OffsetSpec.latest(), bytes, 1,
                 Integer.MAX_VALUE, 1, topic.id(), AccessCheck.NONE, (long) HEAP_PER_PAGE_BYTE * bytes),
-                session.memory()).unlessCorrupt();
+                session.memory())
+            .unlessCorrupt();
         positions.forEach(at -> unread.remove(at.partition()));
         unread.addAll(page.unavailable());
       }

@@ -65,7 +65,8 @@ public final class TailFilter {
       Long end = untested.get(at.partition());
       return end == null ? at : new ReadPosition(at.partition(), new OffsetSpec.At(end));
     }).toList();
-    return new TopicReadResult(read.topicId(), matches, next, read.unavailable(), read.lost(), read.hidden(), read.remoteFailure());
+    return new TopicReadResult(read.topicId(), matches, next, read.unavailable(), read.lost(), read.hidden(),
+        read.remoteFailure());
   }
 
   /** The evaluation of one read. After a record that it leaves untested, it tests no further records. */

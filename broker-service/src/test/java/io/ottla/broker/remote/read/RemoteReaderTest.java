@@ -57,8 +57,9 @@ class RemoteReaderTest {
   @TempDir
   private Path root;
   private final AtomicLong limitedBytes = new AtomicLong();
+  @SuppressWarnings("NullAway.Init") // each test calls start
   private MemoryTier tier;
-  private String manifest;
+  private String manifest = "";
 
   private Path cache() {
     return root.resolve("cache");
