@@ -72,7 +72,7 @@ public record ConfigEntry(String name, String value, Source source, boolean isDe
     }).toList();
   }
 
-  static List<ConfigEntry> ofCluster(MetadataImage image) {
+  public static List<ConfigEntry> ofCluster(MetadataImage image) {
     return entries(clusterWide(image), name -> !ClusterConfigs.isDynamic(name));
   }
 

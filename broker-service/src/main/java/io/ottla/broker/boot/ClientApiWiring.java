@@ -57,7 +57,7 @@ import org.springframework.util.function.SingletonSupplier;
 @Configuration(proxyBeanMethods = false)
 @PropertySource("classpath:io/ottla/broker/boot/client-api.properties")
 @Import({ClientFilterWiring.class, ClientApiMvc.class, ClientAccessWiring.class, ClientApiDocumentation.class,
-    SchemaController.class, RegistryApiWiring.class,
+    SchemaController.class, RegistryApiWiring.class, CheckpointApiWiring.class,
     AdminApiWiring.class, AtomicWriteController.class, QueueApiWiring.class, TailWiring.class, ConsoleWiring.class,
     ErrorAdvice.class, RemoteRestoreWiring.class,
     MetadataController.class,

@@ -130,6 +130,16 @@ public final class CoordinatorRouter<C> {
     });
   }
 
+  /** Sends a request that changes nothing to the coordinator of one partition of the existing internal topic. */
+  public <A> A query(int partition, RetryPolicy policy, Function<C, CompletableFuture<A>> request) {
+    return retry(policy, () -> {}, (image, _) -> {
+      int leader = image.topic(topic).flatMap(found -> found.partition(partition)).map(PartitionState::leader)
+          .orElse(PartitionState.NO_LEADER);
+      long deadlineMs = clock.millis() + policy.attemptMs();
+      return await(sendTo(leader, image, request), CHECK_INTERVAL_MS, () -> {}, () -> clock.millis() >= deadlineMs);
+    });
+  }
+
   /** Like {@link #call}, but makes one attempt and does not wait for the response. */
   public <A> CompletableFuture<A> send(String key, Function<C, CompletableFuture<A>> request) {
     return send(key, view.image(), request);

@@ -195,23 +195,26 @@ public final class AuthorizedQueues {
   }
 
   /** @param signers the public keys of the queue's dead letters, oldest first */
-  public record Backup(Checkpoint.Page page, List<LetterSigner> signers) {}
+  public record Backup(Checkpoint.Page page, List<LetterSigner> signers) {
+    static Backup of(QueueDefinition queue, Checkpoint.Page page) {
+      Checkpoint.Letters letters = page.checkpoint().letters();
+      if (letters == null) {
+        return new Backup(page, List.of());
+      }
+      List<LetterSigner> signers = new ArrayList<>(letters.signers());
+      DeadLetterSecret own = queue.deadLetterSecret();
+      if (own != null) {
+        signers.add(new LetterSigner(queue.queueId(), own.publicKey(), List.of(), List.of()));
+      }
+      return new Backup(page, signers);
+    }
+  }
 
   /** Returns a page of a queue's checkpoint. */
   public Backup checkpoint(QueueKind kind, String name, Checkpoint.@Nullable Cursor from) {
     Found found = find(kind, name, AclOperation.DESCRIBE);
     cluster.requireLevel(MetadataLevel.RELEASE_0_3, "A checkpoint");
-    Checkpoint.Page page = queues.checkpoint(found.queue(), from);
-    Checkpoint.Letters letters = page.checkpoint().letters();
-    if (letters == null) {
-      return new Backup(page, List.of());
-    }
-    List<LetterSigner> signers = new ArrayList<>(letters.signers());
-    DeadLetterSecret own = found.queue().deadLetterSecret();
-    if (own != null) {
-      signers.add(new LetterSigner(found.queue().queueId(), own.publicKey(), List.of(), List.of()));
-    }
-    return new Backup(page, signers);
+    return Backup.of(found.queue(), queues.checkpoint(found.queue(), from));
   }
 
   /**

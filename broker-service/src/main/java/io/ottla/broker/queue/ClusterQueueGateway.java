@@ -173,7 +173,12 @@ final class ClusterQueueGateway {
   }
 
   private <A> A call(QueueDefinition queue, Runnable check, Function<QueueCall.Target, QueueCall<A>> call) {
-    return router.call(queue.name(), RetryPolicy.DEFAULT, check, (coordinator, image, timeoutMs, _) -> coordinator
+    return call(router, RetryPolicy.DEFAULT, queue, check, call);
+  }
+
+  static <A> A call(CoordinatorRouter<QueueCalls> router, RetryPolicy policy, QueueDefinition queue, Runnable check,
+      Function<QueueCall.Target, QueueCall<A>> call) {
+    return router.call(queue.name(), policy, check, (coordinator, image, timeoutMs, _) -> coordinator
         .call(call.apply(target(queue, image)), timeoutMs, HeldMemory.unlimited()));
   }
 

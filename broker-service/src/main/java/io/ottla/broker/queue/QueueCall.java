@@ -162,8 +162,8 @@ public sealed interface QueueCall<A> {
       @JsonInclude(JsonInclude.Include.NON_NULL) @Nullable Long throttledUntilMs,
       @JsonInclude(JsonInclude.Include.NON_DEFAULT) boolean held,
       @JsonInclude(JsonInclude.Include.NON_NULL) @Nullable List<KeyBacklog> keyBacklogs) {
-    static final String HELD_REASON = "Records are not delivered, because a quorum recovery found no stored progress. "
-        + "If the queue or subscription had been deleted, delete it again. To keep it, seek it.";
+    public static final String HELD_REASON = "Records are not delivered, because a quorum recovery found no stored "
+        + "progress. If the queue or subscription had been deleted, delete it again. To keep it, seek it.";
   }
 
   /** @param partition a partition of the topic, or of the {@link io.ottla.broker.queue.core.Copies} */

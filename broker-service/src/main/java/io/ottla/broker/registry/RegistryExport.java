@@ -7,6 +7,7 @@ import io.ottla.common.security.Caller;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.TreeSet;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -19,12 +20,23 @@ public record RegistryExport(long nextId, Subject global, List<Entry> subjects, 
   public record Entry(String name, @Nullable Subject settings, List<RegisteredVersion> versions) {}
 
   static RegistryExport of(RegistryImage image, RegistryAccess access, Caller caller) {
+    return of(image, subject -> access.mayDescribe(caller, subject),
+        version -> access.mayReadAny(caller, List.of(version)));
+  }
+
+  /** Returns the whole registry, for the broker's own backups. */
+  public static RegistryExport ofAll(RegistryImage image) {
+    return of(image, _ -> true, _ -> true);
+  }
+
+  private static RegistryExport of(RegistryImage image, Predicate<String> mayDescribe,
+      Predicate<SubjectVersion> mayRead) {
     List<Entry> subjects = new ArrayList<>();
     TreeSet<Integer> hidden = new TreeSet<>(image.schemas().keySet());
     for (Subject subject : image.subjects().values()) {
-      boolean describable = access.mayDescribe(caller, subject.name());
+      boolean describable = mayDescribe.test(subject.name());
       List<SubjectVersion> versions = subject.versions().values().stream()
-          .filter(version -> describable || access.mayReadAny(caller, List.of(version))).toList();
+          .filter(version -> describable || mayRead.test(version)).toList();
       versions.forEach(version -> hidden.remove(version.id()));
       if (describable || !versions.isEmpty()) {
         subjects.add(new Entry(subject.name(), describable ? subject : null,

@@ -28,7 +28,8 @@ class ClientApiWiringTest {
   void controllersReachTheClusterOnlyThroughFacades() {
     List<Executable> controllers = new ArrayList<>(Arrays.stream(ClientApiWiring.class.getDeclaredMethods())
         .filter(method -> method.getReturnType().isAnnotationPresent(RestController.class)).toList());
-    Stream.of(ClientApiWiring.class, AdminApiWiring.class, QueueApiWiring.class, RegistryApiWiring.class)
+    Stream.of(ClientApiWiring.class, AdminApiWiring.class, QueueApiWiring.class, RegistryApiWiring.class,
+        CheckpointApiWiring.class)
         .flatMap(wiring -> Stream.of(wiring.getAnnotation(Import.class).value()))
         .filter(imported -> imported.isAnnotationPresent(RestController.class))
         .forEach(imported -> controllers.addAll(List.of(imported.getDeclaredConstructors())));

@@ -125,7 +125,8 @@ public final class NodeCredentials implements AutoCloseable {
     return read;
   }
 
-  private static List<NodeSecret> read(@Nullable Path file) {
+  /** Returns the secrets in a file, or none without a file. Throws {@link ConfigException} if it is invalid. */
+  public static List<NodeSecret> read(@Nullable Path file) {
     if (file == null) {
       return List.of();
     }

@@ -108,6 +108,9 @@ class ApiDescriptionTest {
       if (QueueDefinitionsApiTest.isAboutQueues(operation) || RegistryApiTest.isAboutRegistry(operation)) {
         continue; // those tests run these examples
       }
+      if (operation.path().startsWith("/storage/clusters")) {
+        continue; // these routes need a bucket, so ClusterCheckpointIT runs them
+      }
       if (isSlowStream(operation)) {
         try (OpenTail events = OpenTail.sse(operation.example())) {
           assertThat(events.status()).isEqualTo(200);

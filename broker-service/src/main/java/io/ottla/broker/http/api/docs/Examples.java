@@ -73,6 +73,7 @@ record Examples(String clusterId, List<Integer> brokers) {
       case "broker" -> describe(parameter, "The broker's ID.", "101");
       case "user" -> describe(parameter, "The user's name.", "alice");
       case "key" -> describe(parameter, "The API key's ID.", "5f1d9a20c4e83b77");
+      case "source" -> describe(parameter, "The id of a cluster in the bucket.", "c1");
       case "subject" -> describe(parameter, "The subject's name, with a slash encoded as `%2F`.", "orders-value");
       case "version" -> describe(parameter, "A number from 1, or `latest`.", "latest");
       case "id" -> describe(parameter, "The schema's ID.", "1");

@@ -48,7 +48,8 @@ public final class RegistryCopyController {
 
   @JsonInclude(JsonInclude.Include.NON_NULL)
   @RecordShapes.Required({"nextId", "schemas", "subjects", "hiddenIds"})
-  record RegistrySnapshot(@JsonProperty("nextId") @Schema(description = "The ID of the next new schema.") long nextId,
+  public record RegistrySnapshot(
+      @JsonProperty("nextId") @Schema(description = "The ID of the next new schema.") long nextId,
       @Nullable RegistryConfigChange config, @Nullable RegistryMode mode, List<RegistrySnapshotSchema> schemas,
       List<RegistrySubject> subjects,
       @JsonProperty("hiddenIds") @Schema(description = "The IDs of the omitted schemas.") List<Integer> hiddenIds) {}
@@ -92,16 +93,24 @@ public final class RegistryCopyController {
     RegistryExport export = queries.export();
     ApiFilter.memory(request).add(RegistryQuery.ELEMENT_BYTES
         * (export.hiddenIds().size() + export.subjects().stream().mapToLong(one -> 1L + one.versions().size()).sum()));
+    ApiFilter.memory(request).add(RegistryQuery.ELEMENT_BYTES
+        * schemas(export).values().stream().mapToLong(one -> 2L + one.references().size()).sum());
+    return snapshot(export);
+  }
+
+  private static SortedMap<Integer, StoredSchema> schemas(RegistryExport export) {
     SortedMap<Integer, StoredSchema> schemas = new TreeMap<>();
     export.subjects().forEach(one -> one.versions().forEach(found -> schemas.put(found.schema().id(), found.schema())));
-    ApiFilter.memory(request).add(
-        RegistryQuery.ELEMENT_BYTES * schemas.values().stream().mapToLong(one -> 2L + one.references().size()).sum());
+    return schemas;
+  }
+
+  public static RegistrySnapshot snapshot(RegistryExport export) {
     List<RegistrySubject> subjects = export.subjects().stream()
         .map(one -> new RegistrySubject(one.name(), config(one.settings()), mode(one.settings()),
             one.versions().stream().map(RegistrySnapshotVersion::of).toList()))
         .toList();
     return new RegistrySnapshot(export.nextId(), config(export.global()), mode(export.global()),
-        schemas.values().stream().map(RegistrySnapshotSchema::of).toList(), subjects, export.hiddenIds());
+        schemas(export).values().stream().map(RegistrySnapshotSchema::of).toList(), subjects, export.hiddenIds());
   }
 
   @Operation(operationId = "raiseNextSchemaId", summary = "Raise the next schema ID",

@@ -1,0 +1,96 @@
+package io.ottla.broker.checkpoint;
+
+import com.fasterxml.jackson.databind.node.ArrayNode;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.ottla.broker.admin.AdminFacade;
+import io.ottla.broker.admin.AuthorizedAdmin;
+import io.ottla.broker.checkpoint.CheckpointStore.Loaded;
+import io.ottla.broker.checkpoint.CheckpointStore.Name;
+import io.ottla.broker.remote.bucket.BucketException;
+import io.ottla.broker.security.RequestContext;
+import io.ottla.common.error.ErrorCode;
+import io.ottla.common.memory.HeldMemory;
+import io.ottla.common.security.AclOperation;
+import io.ottla.common.security.access.Audit;
+import io.ottla.formats.security.NodeSecret;
+import java.time.Instant;
+import java.util.List;
+import java.util.function.Function;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Reads checkpoints for a restore. A checkpoint describes every resource of its cluster, so the caller needs ALTER on
+ * this cluster, which lets it grant itself any other permission. Thread-safe; methods block.
+ */
+public final class CheckpointAdmin {
+  /** The downloaded bytes and their packed form. */
+  private static final int HEAP_PER_BYTE = 3;
+
+  private final AdminFacade admin;
+  private final @Nullable Storage storage;
+
+  /** @param brokerSecrets returns the secrets that all nodes currently share */
+  public record Storage(String url, CheckpointStore store, CheckpointSecrets secrets,
+      Supplier<List<NodeSecret>> brokerSecrets) {}
+
+  /** @param checkpointAt the time of the cluster's newest checkpoint */
+  public record StoredCluster(String clusterId, Instant checkpointAt) {}
+
+  /** @param clusterId the id of this cluster */
+  public record Clusters(String url, String clusterId, List<StoredCluster> clusters) {}
+
+  /** @param storage null if this broker has no bucket */
+  public CheckpointAdmin(AdminFacade admin, @Nullable Storage storage) {
+    this.admin = admin;
+    this.storage = storage;
+  }
+
+  /** Returns the clusters that have checkpoints below this broker's prefix. */
+  public Clusters clusters(RequestContext context) {
+    AuthorizedAdmin cluster = admin.forClient(context);
+    return read(cluster, at -> new Clusters(at.url(), cluster.clusterId(), at.store().clusterIds().stream()
+        .flatMap(id -> at.store().list(id).stream().limit(1)
+            .map(newest -> new StoredCluster(id, Instant.ofEpochMilli(newest.timeMs()))))
+        .toList()));
+  }
+
+  /** Returns a cluster's newest intact checkpoint. Its credentials stay encrypted. */
+  public ObjectNode newest(RequestContext context, String clusterId, HeldMemory memory) {
+    ObjectNode checkpoint = read(admin.forClient(context), at -> newest(at, clusterId, memory));
+    if (CheckpointSecrets.hasCredentials(checkpoint)) {
+      Audit.credentialsRead(context.caller().host());
+    }
+    return checkpoint;
+  }
+
+  static ObjectNode newest(Storage at, String clusterId, HeldMemory memory) {
+    List<Name> names = CheckpointStore.isClusterId(clusterId) ? at.store().list(clusterId) : List.of();
+    if (names.isEmpty()) {
+      throw ErrorCode.NOT_FOUND.exception(at.url() + " has no checkpoint of cluster " + clusterId + ".");
+    }
+    long before = memory.bytes();
+    Loaded loaded = at.store().firstValid(clusterId, names, size -> memory.hold(before + HEAP_PER_BYTE * size));
+    if (loaded == null) {
+      throw ErrorCode.REMOTE_OBJECT_CORRUPT
+          .exception("All " + names.size() + " checkpoints of cluster " + clusterId + " are corrupt.");
+    }
+    ArrayNode stale = loaded.json().withArrayProperty(CheckpointJson.STALE);
+    names.stream().takeWhile(name -> !name.equals(loaded.name()))
+        .forEach(name -> stale.add("The newer checkpoint " + name.key() + " is corrupt, so its changes are lost."));
+    at.secrets().encryptFor(loaded.json(), at.brokerSecrets().get());
+    return loaded.json();
+  }
+
+  private <A> A read(AuthorizedAdmin cluster, Function<Storage, A> query) {
+    cluster.requireOnCluster(AclOperation.ALTER);
+    if (storage == null) {
+      throw ErrorCode.INVALID_CONFIG.exception("This broker has no bucket. Set remote.storage.url on all brokers.");
+    }
+    try {
+      return query.apply(storage);
+    } catch (BucketException e) {
+      throw ErrorCode.REMOTE_STORAGE_UNAVAILABLE.exception("Cannot read the checkpoints. " + e.getMessage());
+    }
+  }
+}

@@ -1,0 +1,114 @@
+package io.ottla.broker.checkpoint;
+
+import com.fasterxml.jackson.core.JsonParser;
+import com.fasterxml.jackson.core.JsonToken;
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.ObjectMapper;
+import com.fasterxml.jackson.databind.node.ArrayNode;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import com.fasterxml.jackson.databind.node.POJONode;
+import com.fasterxml.jackson.databind.util.RawValue;
+import io.ottla.common.wire.WireJson;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.charset.StandardCharsets;
+import java.util.Arrays;
+import java.util.Locale;
+import java.util.Set;
+import java.util.zip.CRC32C;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The stored form of a checkpoint: a JSON object whose first field is the CRC32C of the bytes after that field.
+ *
+ * <p>A tree needs about ten times the heap of its text. The parts that can be large therefore stay <em>packed</em>:
+ * they are nodes that hold their JSON text.
+ */
+final class CheckpointJson {
+  static final String TOPICS = "topics";
+  static final String GROUPS = "groups";
+  static final String QUEUES = "queues";
+  static final String SUBSCRIPTIONS = "subscriptions";
+  static final String REGISTRY = "registry";
+  /** Sentences that name the groups and queues whose progress is not current. */
+  static final String STALE = "stale";
+
+  private static final Set<String> PACKED_LISTS = Set.of(TOPICS, GROUPS, QUEUES, SUBSCRIPTIONS);
+  private static final ObjectMapper JSON = WireJson.mapper();
+  private static final int HEAD_BYTES = head(new byte[0], 0).length;
+
+  private CheckpointJson() {
+  }
+
+  static ObjectNode object() {
+    return JSON.createObjectNode();
+  }
+
+  static JsonNode pack(JsonNode tree) {
+    return packed(new String(WireJson.write(tree), StandardCharsets.UTF_8));
+  }
+
+  private static JsonNode packed(String text) {
+    return new POJONode(new RawValue(text));
+  }
+
+  /** Returns the text of a packed node. */
+  static String text(JsonNode packed) {
+    return (String) ((RawValue) ((POJONode) packed).getPojo()).rawValue();
+  }
+
+  static JsonNode unpack(JsonNode packed) {
+    try {
+      return JSON.readTree(text(packed));
+    } catch (IOException e) {
+      throw new UncheckedIOException(e);
+    }
+  }
+
+  /** @param checkpoint has at least one field */
+  static byte[] encode(ObjectNode checkpoint) {
+    byte[] body = WireJson.write(checkpoint);
+    byte[] bytes = Arrays.copyOf(head(body, 1), HEAD_BYTES + body.length - 1);
+    System.arraycopy(body, 1, bytes, HEAD_BYTES, body.length - 1);
+    return bytes;
+  }
+
+  private static byte[] head(byte[] bytes, int from) {
+    CRC32C crc = new CRC32C();
+    crc.update(bytes, from, bytes.length - from);
+    return String.format(Locale.ROOT, "{\"crc32c\":\"%08x\",", crc.getValue()).getBytes(StandardCharsets.UTF_8);
+  }
+
+  /** Returns the checkpoint without its checksum, or null if the bytes are corrupt. */
+  static @Nullable ObjectNode decode(byte[] bytes) {
+    if (bytes.length < HEAD_BYTES || !Arrays.equals(head(bytes, HEAD_BYTES), Arrays.copyOf(bytes, HEAD_BYTES))) {
+      return null;
+    }
+    ObjectNode checkpoint = object();
+    try (JsonParser parser = JSON.createParser(bytes)) {
+      parser.nextToken();
+      for (String field = parser.nextFieldName(); field != null; field = parser.nextFieldName()) {
+        if (parser.nextToken() == JsonToken.START_ARRAY && PACKED_LISTS.contains(field)) {
+          ArrayNode list = checkpoint.putArray(field);
+          while (parser.nextToken() != JsonToken.END_ARRAY) {
+            list.add(readPacked(parser, bytes));
+          }
+        } else {
+          checkpoint.set(field, field.equals(REGISTRY) ? readPacked(parser, bytes) : JSON.<JsonNode>readTree(parser));
+        }
+      }
+    } catch (IOException e) {
+      return null;
+    }
+    return checkpoint.without("crc32c");
+  }
+
+  private static JsonNode readPacked(JsonParser parser, byte[] bytes) throws IOException {
+    if (!parser.isExpectedStartObjectToken()) {
+      throw new IOException("expected an object");
+    }
+    int start = (int) parser.currentTokenLocation().getByteOffset();
+    int end = (int) parser.skipChildren().currentLocation().getByteOffset();
+    return packed(new String(bytes, start, end - start, StandardCharsets.UTF_8));
+  }
+}

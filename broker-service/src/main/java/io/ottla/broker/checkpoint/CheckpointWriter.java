@@ -1,0 +1,168 @@
+package io.ottla.broker.checkpoint;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.ottla.broker.checkpoint.CheckpointStore.Loaded;
+import io.ottla.broker.checkpoint.CheckpointStore.Name;
+import io.ottla.broker.remote.bucket.BucketException;
+import io.ottla.broker.runtime.BrokerView;
+import io.ottla.common.error.ErrorCode;
+import io.ottla.common.metadata.MetadataImage;
+import io.ottla.common.metadata.QuorumRecovery;
+import io.ottla.common.metadata.TopicImage;
+import io.ottla.common.wire.WireJson;
+import io.ottla.formats.security.Hmac;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.List;
+import java.util.Set;
+import java.util.UUID;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Writes a checkpoint if the cluster's state differs from the newest one in the bucket. Not thread-safe.
+ *
+ * <p>Several brokers may write concurrently. A writer takes its image before it queries the coordinators, so the
+ * checkpoint with the highest metadata index has no offsets from before that index was committed.
+ */
+public final class CheckpointWriter {
+  private static final Logger LOG = LoggerFactory.getLogger(CheckpointWriter.class);
+  /** The format of a backup's {@code cluster.json}. */
+  private static final int FORMAT = 2;
+  private static final String DIGEST = "state_digest";
+  private static final String LINEAGE = "lineage";
+  private static final int LINEAGE_TOPICS = 1_000;
+  private static final Duration METADATA_WAIT = Duration.ofSeconds(5);
+
+  private final CheckpointStore store;
+  private final BrokerView view;
+  private final StateSource source;
+  private final CheckpointSecrets secrets;
+  private final long maxProgressBytes;
+  /** The newest checkpoint that is known to be intact and to belong to this cluster. */
+  private @Nullable Known known;
+
+  private record Known(Name name, String digest) {}
+
+  /**
+   * @param index the bucket has a checkpoint with the metadata as of this index
+   * @param complete whether every coordinator has responded
+   * @param problems names the offsets and positions that are outdated or missing
+   */
+  record Result(long index, boolean complete, List<String> problems) {}
+
+  /** @param maxProgressBytes limits the group offsets and unsettled records, which the metadata's limits do not */
+  public CheckpointWriter(CheckpointStore store, BrokerView view, StateSource source, CheckpointSecrets secrets,
+      long maxProgressBytes) {
+    this.store = store;
+    this.view = view;
+    this.source = source;
+    this.secrets = secrets;
+    this.maxProgressBytes = maxProgressBytes;
+  }
+
+  /** Returns the metadata index of the newest checkpoint, which any broker may have written, or -1. */
+  long newestIndex() throws InterruptedException {
+    Known newest = newest(store.list(view.clusterId()));
+    return newest == null ? -1 : newest.name().index();
+  }
+
+  Result write(boolean awaitTransactions) throws InterruptedException {
+    String clusterId = view.clusterId();
+    MetadataImage image = view.image();
+    long begunMs = view.recordTimeMs();
+    Progress progress = new Progress(source, image, view::image, maxProgressBytes);
+    progress.read(awaitTransactions);
+    List<Name> names = store.list(clusterId);
+    Known newest = newest(names);
+    boolean complete = progress.isComplete();
+    if (!complete) {
+      Loaded previous = store.firstValid(clusterId, names, _ -> {});
+      progress.completeFrom(previous == null ? CheckpointJson.object() : previous.json());
+    }
+    Result result = new Result(image.index(), complete, progress.problems());
+    if (newest != null && newest.name().index() > image.index()) {
+      return result; // Another broker has written a checkpoint that began later.
+    }
+    ObjectNode checkpoint = state(clusterId, image, progress);
+    String digest = Hmac.digest(WireJson.write(checkpoint));
+    if (newest == null || !newest.digest().equals(digest)) {
+      // A slow clock must not place this checkpoint before an older one with the same index.
+      long timeMs = names.stream().filter(name -> name.index() == image.index()).mapToLong(name -> name.timeMs() + 1)
+          .reduce(begunMs, Math::max);
+      checkpoint.put(DIGEST, digest).put("metadata_index", image.index())
+          .put("begun_at", Instant.ofEpochMilli(begunMs).toString());
+      secrets.addEncrypted(checkpoint, image.security());
+      Name written = store.put(clusterId, image.index(), timeMs, checkpoint);
+      known = new Known(written, digest);
+      // A recovery may have lost topics that only the older checkpoints have.
+      if (!QuorumRecovery.inProgress(image)) {
+        prune(written, names);
+      }
+    }
+    return result;
+  }
+
+  private ObjectNode state(String clusterId, MetadataImage image, Progress progress) {
+    ObjectNode checkpoint = CheckpointJson.object().put("format", FORMAT).put("cluster_id", clusterId);
+    Stream.concat(directoryIds(image), image.topics().stream().map(TopicImage::id).limit(LINEAGE_TOPICS))
+        .map(UUID::toString).forEach(checkpoint.putArray(LINEAGE)::add);
+    MetadataSections.addTo(checkpoint, image);
+    if (image.registry().revision() > 0) {
+      checkpoint.set(CheckpointJson.REGISTRY, CheckpointJson.pack(source.registry(image)));
+    }
+    progress.addTo(checkpoint);
+    secrets.addPlain(checkpoint, image.security());
+    return checkpoint;
+  }
+
+  private void prune(Name written, List<Name> others) {
+    try {
+      store.prune(written, others);
+    } catch (BucketException e) {
+      LOG.warn("event=cluster_checkpoint_prune_failed error=\"{}\"", e.getMessage());
+    }
+  }
+
+  /** Returns the newest intact checkpoint, and throws if another cluster with the same id has written it. */
+  private @Nullable Known newest(List<Name> names) throws InterruptedException {
+    if (known != null && !names.isEmpty() && names.getFirst().equals(known.name())) {
+      return known;
+    }
+    Loaded loaded = store.firstValid(view.clusterId(), names, _ -> {});
+    if (loaded != null && !isOwn(loaded, view.image())) {
+      // This broker may only be behind the checkpoint's writer.
+      if (!view.catchUp(METADATA_WAIT)) {
+        throw ErrorCode.CONTROLLER_NOT_AVAILABLE.exception("Cannot check whether the checkpoint " + loaded.name().key()
+            + " belongs to this cluster, because no controller responds.");
+      }
+      if (!isOwn(loaded, view.image())) {
+        throw ErrorCode.INVALID_CLUSTER_ID.exception("The bucket has the checkpoints of another cluster with the id "
+            + view.clusterId() + ", so this cluster writes no checkpoints and starts no uploads. To restore that "
+            + "cluster, start a new one with another cluster.id, or without one. To discard it, delete "
+            + CheckpointStore.directory(view.clusterId()) + " in the bucket.");
+      }
+    }
+    known = loaded == null ? null : new Known(loaded.name(), loaded.json().path(DIGEST).asText());
+    return known;
+  }
+
+  /**
+   * An operator can give a new cluster the id of a lost one, but the ids of log directories and topics are random. A
+   * checkpoint therefore belongs to this cluster if the cluster still has any of those in its lineage.
+   */
+  private static boolean isOwn(Loaded checkpoint, MetadataImage image) {
+    Set<String> own = Stream.concat(directoryIds(image), image.topicIdsByName().values().stream()).map(UUID::toString)
+        .collect(Collectors.toSet());
+    return checkpoint.name().index() <= image.index()
+        && checkpoint.json().path(LINEAGE).valueStream().map(JsonNode::asText).anyMatch(own::contains);
+  }
+
+  private static Stream<UUID> directoryIds(MetadataImage image) {
+    return image.brokers().values().stream().flatMap(broker -> broker.directoryIds().stream());
+  }
+}
