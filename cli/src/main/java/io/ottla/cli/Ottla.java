@@ -30,6 +30,7 @@ import io.ottla.cli.quorum.FeaturesCommand;
 import io.ottla.cli.quorum.MetadataCommand;
 import io.ottla.cli.quorum.QuorumCommand;
 import io.ottla.cli.schemas.SchemasCommand;
+import io.ottla.cli.storage.StorageCommand;
 import io.ottla.cli.terminal.CommandFailure;
 import io.ottla.cli.terminal.Console;
 import io.ottla.cli.terminal.ExitCode;
@@ -60,7 +61,7 @@ import picocli.CommandLine.ParameterException;
         SubscriptionsCommand.class, GroupsCommand.class, TransactionsCommand.class, ConfigsCommand.class,
         UsersCommand.class, AclsCommand.class, KeysCommand.class, QuotasCommand.class, FeaturesCommand.class,
         QuorumCommand.class, MetadataCommand.class, BenchCommand.class, BackupCommand.class, RestoreCommand.class,
-        Ottla.Completion.class},
+        StorageCommand.class, Ottla.Completion.class},
     footer = {"", "Quick start:", "  ottla up", "  ottla topics create demo --partitions 6",
         "  git log --pretty='%%an %%s' | ottla produce demo", "  ottla consume demo --from-beginning", "",
         "Exit codes: 0 success, 1 failure, 2 usage error, 3 not found, 4 conflict, 5 access denied, 6 unreachable, 7 "

@@ -9,6 +9,7 @@ import io.ottla.common.metadata.queue.QueueKind;
 import io.ottla.common.metadata.settings.ClusterConfigs;
 import io.ottla.common.metadata.settings.ConfigKey;
 import io.ottla.common.metadata.settings.ConfigValue;
+import io.ottla.common.metadata.settings.RemoteConfigs;
 import io.ottla.common.metadata.settings.ShareGroupConfigs;
 import io.ottla.common.metadata.settings.TopicConfigs;
 import java.util.List;
@@ -58,14 +59,22 @@ public record ConfigEntry(String name, String value, Source source, boolean isDe
       case DEFAULT -> Source.DEFAULT_CONFIG;
     };
     return new ConfigEntry(name, value.value(), source, source != Source.DYNAMIC_TOPIC_CONFIG, false,
-        override(clusterWide(image, key.clusterName()), name, own, Source.DYNAMIC_TOPIC_CONFIG),
+        override(defaults(image, key), name, own, Source.DYNAMIC_TOPIC_CONFIG),
         unusable != null || own == null ? unusable : key.warning().orElse(null));
+  }
+
+  /** Returns the defaults that apply to an existing topic, from the highest precedence to the lowest. */
+  private static List<Synonym> defaults(MetadataImage image, ConfigKey key) {
+    List<Synonym> all = clusterWide(image, key.clusterName());
+    return RemoteConfigs.isInherited(key) ? all : List.of(all.getLast());
   }
 
   static List<Synonym> ofNewTopic(MetadataImage image, Map<String, String> own) {
     return TopicConfigs.supported(image.level()).stream().map(key -> {
       String value = own.get(key.name());
-      Synonym inherited = clusterWide(image, key.clusterName()).getFirst();
+      // A cluster default that is not inherited is copied to the new topics that are not compacted.
+      Synonym inherited =
+          (image.settings(own).compacts() ? defaults(image, key) : clusterWide(image, key.clusterName())).getFirst();
       return value == null
           ? new Synonym(key.name(), inherited.value(), inherited.source())
           : new Synonym(key.name(), key.canonical(value).orElse(value), Source.DYNAMIC_TOPIC_CONFIG);

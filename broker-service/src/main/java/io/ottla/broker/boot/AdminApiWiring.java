@@ -11,6 +11,7 @@ import io.ottla.broker.admin.SecurityView;
 import io.ottla.broker.admin.TopicAdmin;
 import io.ottla.broker.admin.monitor.MoveMonitor;
 import io.ottla.broker.admin.monitor.NodeQueries;
+import io.ottla.broker.admin.storage.StorageAdmin;
 import io.ottla.broker.group.GroupAdmin;
 import io.ottla.broker.group.GroupFacade;
 import io.ottla.broker.group.GroupGateway;
@@ -33,6 +34,7 @@ import io.ottla.broker.http.api.admin.security.AclsController;
 import io.ottla.broker.http.api.admin.security.ApiKeysController;
 import io.ottla.broker.http.api.admin.security.QuotasController;
 import io.ottla.broker.http.api.admin.security.UsersController;
+import io.ottla.broker.http.api.admin.storage.StorageController;
 import io.ottla.broker.http.api.admin.topics.ShortTopicsController;
 import io.ottla.broker.http.api.admin.topics.TopicsController;
 import io.ottla.broker.http.api.docs.QueueTopic;
@@ -58,6 +60,7 @@ import io.ottla.broker.schema.SchemaAdmin;
 import io.ottla.broker.security.RequestContext;
 import io.ottla.common.config.NodeConfig;
 import io.ottla.common.memory.HeldMemory;
+import io.ottla.common.time.MonotonicClock;
 import io.swagger.v3.oas.models.media.StringSchema;
 import io.swagger.v3.oas.models.parameters.Parameter;
 import io.swagger.v3.oas.models.parameters.PathParameter;
@@ -97,7 +100,8 @@ import org.springframework.web.util.UriTemplate;
     ClustersController.class, BrokersController.class,
     MaintenanceController.class, ConsumerGroupsController.class, GroupConsumersController.class,
     ConsumerLagsController.class, UsersController.class, ApiKeysController.class, AclsController.class,
-    ShortTopicsController.class, GroupsController.class, QuotasController.class, BalanceController.class})
+    ShortTopicsController.class, GroupsController.class, QuotasController.class, BalanceController.class,
+    StorageController.class})
 class AdminApiWiring implements HandlerMethodArgumentResolver {
   private final Map<Class<?>, Function<HttpServletRequest, ?>> arguments = new HashMap<>();
   private final BodyReader bodies;
@@ -120,6 +124,8 @@ class AdminApiWiring implements HandlerMethodArgumentResolver {
     arguments.put(RegistryAdmin.class, context.andThen(registry::admin));
     arguments.put(BrokerAdmin.class, admin.andThen(BrokerAdmin::new));
     arguments.put(BalanceAdmin.class, admin.andThen(BalanceAdmin::new));
+    arguments.put(StorageAdmin.class,
+        admin.andThen(cluster -> new StorageAdmin(cluster, nodes, MonotonicClock.system())));
     arguments.put(MoveMonitor.class, admin.andThen(cluster -> new MoveMonitor(cluster, nodes)));
     arguments.put(SecurityView.class, admin.andThen(SecurityView::new));
     arguments.put(SecurityAdmin.class, admin.andThen(SecurityAdmin::new));

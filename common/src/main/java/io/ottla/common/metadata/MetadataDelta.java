@@ -80,10 +80,15 @@ public record MetadataDelta(MetadataImage before, MetadataImage image,
 
   /** Returns whether the two images have the same content and differ at most in their log position. */
   public boolean isEmpty() {
+    return isEmptyExceptRemote() && before.remote().equals(image.remote());
+  }
+
+  /** Returns whether the images differ at most in their log position and in the state of the bucket. */
+  public boolean isEmptyExceptRemote() {
     return changedPartitions.isEmpty() && createdTopics.isEmpty() && deletedTopics.isEmpty() && changedBrokers.isEmpty()
         && changedConfigs.isEmpty() && before.nextProducerId() == image.nextProducerId()
         && before.level() == image.level() && before.queues().equals(image.queues())
-        && before.remote().equals(image.remote()) && before.registry().revision() == image.registry().revision()
+        && before.registry().revision() == image.registry().revision()
         && before.security().changedAt() == image.security().changedAt();
   }
 }

@@ -7,6 +7,7 @@ import io.ottla.common.metadata.MetadataRecord.PartitionChange;
 import io.ottla.common.metadata.MetadataRecord.PartitionRecord;
 import io.ottla.common.metadata.MetadataRecord.QuotaRecord;
 import io.ottla.common.metadata.MetadataRecord.RegisterBroker;
+import io.ottla.common.metadata.MetadataRecord.RemoteRecord;
 import io.ottla.common.metadata.MetadataRecord.RemoveAcl;
 import io.ottla.common.metadata.MetadataRecord.RemoveApiKey;
 import io.ottla.common.metadata.MetadataRecord.RemoveUser;
@@ -22,6 +23,9 @@ import io.ottla.common.metadata.registry.CompatibilityPolicy;
 import io.ottla.common.metadata.registry.RegistryMode;
 import io.ottla.common.metadata.registry.SchemaReference;
 import io.ottla.common.metadata.registry.SchemaType;
+import io.ottla.common.metadata.remote.RemoteLog;
+import io.ottla.common.metadata.remote.RemoteOrigin;
+import io.ottla.common.metadata.remote.RemoteTopic;
 import io.ottla.common.metadata.settings.ShareGroupConfigs;
 import io.ottla.common.security.Acl;
 import io.ottla.common.security.AclOperation;
@@ -135,6 +139,15 @@ public final class MetadataFixtures {
     records.add(new MetadataRecord.RemoveQueue("jobs", TOPIC));
     records.add(new MetadataRecord.ConfigRecord(ConfigResource.group("jobs"), ShareGroupConfigs.OWNER,
         new QueueOwner("User:a b", List.of("Group:a"), "10.0.0.1", QueueOwner.Account.USER).text()));
+    records.addAll(List.of(
+        new RemoteRecord.Topic(TOPIC, RemoteTopic.Kind.TIERED, 9, 8, List.of(new RemoteOrigin("old", TOPIC))),
+        new RemoteRecord.Log(TOPIC, 1, new RemoteLog(9, "c/t/1/manifest.json", 5, 70, 2, 4_096)),
+        new RemoteRecord.Download(TOPIC, 1, new RemoteLog(3, "old/t/1/copy/manifest.json", 0, 7, 1, 512)),
+        new RemoteRecord.Disable(TOPIC), new RemoteRecord.Deletion(TOPIC, 9, List.of(new RemoteOrigin("old", TOPIC))),
+        new RemoteRecord.FinishDeletion(TOPIC), new RemoteRecord.Adoption("old"),
+        new MetadataRecord.NextProducerId(7_000),
+        new RemoteRecord.Topic(TOPIC, RemoteTopic.Kind.COPY, 9, 9, List.of()),
+        new RemoteRecord.Log(TOPIC, 0, RemoteLog.none(9)), new RemoteRecord.Download(TOPIC, 1, null)));
     return records;
   }
 

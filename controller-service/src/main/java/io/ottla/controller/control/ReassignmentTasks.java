@@ -26,7 +26,7 @@ final class ReassignmentTasks {
 
   /** Schedules new scans if the appended entry may have created work. */
   void appended(MetadataDelta delta) {
-    if (delta.isEmpty()) {
+    if (delta.isEmptyExceptRemote()) {
       return;
     }
     drainMayBeDue = true;

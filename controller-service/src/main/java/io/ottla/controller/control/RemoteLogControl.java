@@ -71,7 +71,9 @@ final class RemoteLogControl {
     RemoteLog old = topic.log(commit.partition());
     long generation = commit.log().generation();
     // A client may delete records while the log is unverified, and the log then stays unverified.
-    boolean keepsGeneration = commit.type() == CommitRemoteLogsRequest.Type.START && generation == old.generation();
+    // A download's log has the generation of the source.
+    boolean keepsGeneration = commit.type() == CommitRemoteLogsRequest.Type.DOWNLOADED
+        || (commit.type() == CommitRemoteLogsRequest.Type.START && generation == old.generation());
     if (generation != topic.generation() && !keepsGeneration) {
       throw outdated("The commit has generation " + generation + ", but the topic has " + topic.generation() + ".");
     }

@@ -3,6 +3,7 @@ package io.ottla.broker.admin.monitor;
 import io.ottla.broker.catalog.MetadataSource.MetadataPage;
 import io.ottla.common.metadata.BrokerRegistration;
 import io.ottla.common.wire.QuorumMessages.QuorumStatusResponse;
+import io.ottla.common.wire.replica.StorageMessages;
 import io.ottla.common.wire.replica.TrafficReport;
 import io.ottla.common.wire.replica.UsageMessages.UsageRequest;
 import io.ottla.common.wire.replica.UsageMessages.UsageResponse;
@@ -22,6 +23,13 @@ public interface NodeQueries {
 
   /** Fetches a broker's traffic in the hour before {@code endMs}, for one topic or, if the id is null, for all. */
   CompletableFuture<TrafficReport> traffic(BrokerRegistration broker, long endMs, @Nullable UUID topicId);
+
+  CompletableFuture<StorageMessages.StatusResponse> storageStatus(BrokerRegistration broker,
+      StorageMessages.StatusRequest request);
+
+  /** Runs a sync on a broker. The future fails soon after the request's timeout. */
+  CompletableFuture<StorageMessages.SyncResponse> storageSync(BrokerRegistration broker,
+      StorageMessages.SyncRequest request);
 
   CompletableFuture<QuorumStatusResponse> status(Address controller);
 

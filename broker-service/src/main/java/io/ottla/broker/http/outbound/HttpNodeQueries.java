@@ -9,6 +9,7 @@ import io.ottla.common.http.PeerResponse;
 import io.ottla.common.metadata.BrokerRegistration;
 import io.ottla.common.metadata.Endpoint;
 import io.ottla.common.wire.QuorumMessages.QuorumStatusResponse;
+import io.ottla.common.wire.replica.StorageMessages;
 import io.ottla.common.wire.replica.TrafficReport;
 import io.ottla.common.wire.replica.UsageMessages;
 import io.ottla.common.wire.replica.UsageMessages.UsageRequest;
@@ -30,6 +31,8 @@ public final class HttpNodeQueries implements NodeQueries, AutoCloseable {
   private static final int CONNECTIONS_PER_PEER = 8;
   /** Longer than the callers wait, so that a slow first request still leaves an open connection for the next one. */
   private static final Duration TIMEOUT = Duration.ofSeconds(2);
+  /** Longer than a broker waits for its test request to the bucket. */
+  private static final Duration STORAGE_TIMEOUT = Duration.ofSeconds(8);
 
   private final LoopResources loops = PeerClient.loops("monitor", 1);
   private final Map<Address, PeerClient> clients = new ConcurrentHashMap<>();
@@ -47,9 +50,27 @@ public final class HttpNodeQueries implements NodeQueries, AutoCloseable {
 
   @Override
   public CompletableFuture<UsageResponse> usage(BrokerRegistration broker, UsageRequest request) {
+    return post(broker, UsageMessages.PATH, request, TIMEOUT, UsageResponse.class);
+  }
+
+  @Override
+  public CompletableFuture<StorageMessages.StatusResponse> storageStatus(BrokerRegistration broker,
+      StorageMessages.StatusRequest request) {
+    return post(broker, StorageMessages.STATUS_PATH, request, STORAGE_TIMEOUT, StorageMessages.StatusResponse.class);
+  }
+
+  @Override
+  public CompletableFuture<StorageMessages.SyncResponse> storageSync(BrokerRegistration broker,
+      StorageMessages.SyncRequest request) {
+    return post(broker, StorageMessages.SYNC_PATH, request, TIMEOUT.plusMillis(request.timeoutMs()),
+        StorageMessages.SyncResponse.class);
+  }
+
+  private <T> CompletableFuture<T> post(BrokerRegistration broker, String path, Object request, Duration timeout,
+      Class<T> type) {
     return broker.endpoint(Endpoint.INTERNAL)
-        .map(at -> parse(client(new Address(at.host(), at.port())).postJson(UsageMessages.PATH, request, TIMEOUT),
-            response -> response.json(UsageResponse.class)))
+        .map(at -> parse(client(new Address(at.host(), at.port())).postJson(path, request, timeout),
+            response -> response.json(type)))
         .orElseGet(() -> CompletableFuture.failedFuture(new IOException("the broker has no internal listener")));
   }
 

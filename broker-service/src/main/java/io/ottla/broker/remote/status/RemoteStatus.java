@@ -127,6 +127,12 @@ public final class RemoteStatus {
     return checkpointMs.get();
   }
 
+  /** Returns the time since {@link #checkpointMs}, or {@link #NONE}. */
+  public long checkpointAgeMs() {
+    long timeMs = checkpointMs.get();
+    return timeMs == NONE ? NONE : Math.max(0, clockMs.getAsLong() - timeMs);
+  }
+
   /** Returns how long the oldest stable record of any partition has waited for its upload, or 0 if none waits. */
   public long uploadLagMs() {
     return partitions.values().stream().mapToLong(this::lagMs).max().orElse(0);

@@ -3,6 +3,7 @@ package io.ottla.broker.admin.monitor;
 import io.ottla.broker.catalog.MetadataSource.MetadataPage;
 import io.ottla.common.metadata.BrokerRegistration;
 import io.ottla.common.wire.QuorumMessages.QuorumStatusResponse;
+import io.ottla.common.wire.replica.StorageMessages;
 import io.ottla.common.wire.replica.TrafficReport;
 import io.ottla.common.wire.replica.UsageMessages.UsageRequest;
 import io.ottla.common.wire.replica.UsageMessages.UsageResponse;
@@ -13,6 +14,7 @@ import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /** The other nodes of a cluster. A node is down unless a test sets its response. */
@@ -62,5 +64,23 @@ public final class FakeNodes implements NodeQueries {
             log.hearsLeader(),
             log.entries().stream().filter(entry -> fromIndex >= log.logStartIndex() && entry.index() >= fromIndex)
                 .toList()));
+  }
+
+  /** Respond to the requests of {@code ottla storage}. A function that throws stands for an unreachable broker. */
+  public volatile Function<StorageMessages.StatusRequest, StorageMessages.StatusResponse> storageStatus =
+      _ -> new StorageMessages.StatusResponse(StorageMessages.BucketState.NOT_CONFIGURED, List.of(), -1, List.of());
+  public volatile Function<StorageMessages.SyncRequest, StorageMessages.SyncResponse> storageSync =
+      _ -> new StorageMessages.SyncResponse(List.of());
+
+  @Override
+  public CompletableFuture<StorageMessages.StatusResponse> storageStatus(BrokerRegistration broker,
+      StorageMessages.StatusRequest request) {
+    return CompletableFuture.completedFuture(request).thenApply(storageStatus);
+  }
+
+  @Override
+  public CompletableFuture<StorageMessages.SyncResponse> storageSync(BrokerRegistration broker,
+      StorageMessages.SyncRequest request) {
+    return CompletableFuture.completedFuture(request).thenApply(storageSync);
   }
 }

@@ -7,6 +7,7 @@ import io.ottla.common.metadata.Endpoint;
 import io.ottla.common.metadata.MetadataImage;
 import io.ottla.common.metadata.MetadataLevel;
 import io.ottla.common.metadata.MetadataRecord;
+import io.ottla.common.metadata.MetadataRecord.RemoteRecord;
 import io.ottla.common.metadata.PartitionState;
 import io.ottla.common.metadata.json.MetadataJson;
 import io.ottla.common.metadata.queue.QueueDefinition;
@@ -14,6 +15,9 @@ import io.ottla.common.metadata.queue.QueueSettings;
 import io.ottla.common.metadata.queue.Webhook;
 import io.ottla.common.metadata.registry.SchemaReference;
 import io.ottla.common.metadata.registry.SchemaType;
+import io.ottla.common.metadata.remote.RemoteLog;
+import io.ottla.common.metadata.remote.RemoteOrigin;
+import io.ottla.common.metadata.remote.RemoteTopic;
 import io.ottla.common.security.Acl;
 import io.ottla.common.security.AclOperation;
 import io.ottla.common.security.ApiKey;
@@ -70,7 +74,13 @@ class RecordViewTest {
           List.of(new SchemaReference(SECRET, SECRET, 1)), SECRET),
       new MetadataRecord.SubjectVersionRecord("s", 1, 1),
       new MetadataRecord.DeleteSubjectVersions("s", List.of(1), false),
-      new MetadataRecord.RegistrySettingsRecord("s", null, true, null, null), new MetadataRecord.NextSchemaId(2));
+      new MetadataRecord.RegistrySettingsRecord("s", null, true, null, null), new MetadataRecord.NextSchemaId(2),
+      new RemoteRecord.Topic(TOPIC, RemoteTopic.Kind.TIERED, 9, 8, List.of(new RemoteOrigin("old", TOPIC))),
+      new RemoteRecord.Log(TOPIC, 1, new RemoteLog(9, "c/t/1/manifest.json", 5, 70, 2, 4_096)),
+      new RemoteRecord.Download(TOPIC, 1, new RemoteLog(3, "old/t/1/copy/manifest.json", 0, 7, 1, 512)),
+      new RemoteRecord.Disable(TOPIC), new RemoteRecord.Deletion(TOPIC, 9, List.of(new RemoteOrigin("old", TOPIC))),
+      new RemoteRecord.FinishDeletion(TOPIC), new RemoteRecord.Adoption("old"),
+      new MetadataRecord.NextProducerId(7_000));
 
   private static List<Map<String, @Nullable Object>> shown(List<MetadataRecord> records,
       RecordView.Permissions permissions) {
@@ -104,7 +114,8 @@ class RecordViewTest {
   @Test
   void topicsQueuesAndSettingsNeedTheirOwnPermissions() {
     assertThat(types(ALL, (_, type, _) -> type != ResourceType.TOPIC)).contains("RemoveQueue", "User")
-        .doesNotContain("Topic", "Partition", "PartitionChange", "Config", "Schema", "Queue", "RemoveTopic");
+        .doesNotContain("Topic", "Partition", "PartitionChange", "Config", "Schema", "Queue", "RemoveTopic",
+            "RemoteLog");
     assertThat(types(ALL, (_, type, _) -> type != ResourceType.GROUP)).doesNotContain("Queue", "RemoveQueue");
     assertThat(types(ALL, (_, type, _) -> type != ResourceType.SUBJECT))
         .doesNotContain("SubjectVersion", "DeleteSubjectVersions", "RegistrySettings");

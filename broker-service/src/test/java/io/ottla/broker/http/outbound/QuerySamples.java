@@ -15,6 +15,7 @@ import io.ottla.common.metadata.BrokerRegistration;
 import io.ottla.common.metadata.Endpoint;
 import io.ottla.common.wire.replica.AppliedResponse;
 import io.ottla.common.wire.replica.ReplicaStatusResponse;
+import io.ottla.common.wire.replica.StorageMessages;
 import io.ottla.common.wire.replica.TrafficReport;
 import io.ottla.common.wire.replica.UsageMessages;
 import io.ottla.common.wire.replica.UsageMessages.UsageRequest;
@@ -49,6 +50,13 @@ final class QuerySamples {
     steps.add(null);
     steps.add(new TrafficReport.Step(1, 2, 3, Map.of(4, 5L)));
     golden.checkJson("traffic response", new TrafficReport(steps, new TrafficReport.Step(6, 7, 8, Map.of(9, 10L))));
+    golden.checkJson("storage status request", new StorageMessages.StatusRequest("c", 101, TOPIC_ID));
+    for (StorageMessages.BucketState state : StorageMessages.BucketState.values()) {
+      golden.checkJson("storage status response " + state, new StorageMessages.StatusResponse(state, List.of("e"), 1,
+          List.of(new StorageMessages.LeaderStatus(TOPIC_ID, 2, 3, 4, 5, 6, "f"))));
+    }
+    golden.checkJson("storage sync request", new StorageMessages.SyncRequest("c", 101, 17, true, 9));
+    golden.checkJson("storage sync response", new StorageMessages.SyncResponse(List.of("e")));
     golden.checkJson("applied response", new AppliedResponse(17));
     golden.checkJson("status response", new ReplicaStatusResponse(101, 11, 17, true,
         List.of(
@@ -65,6 +73,10 @@ final class QuerySamples {
       golden.encoded("applied url",
           url(server, "GET", AppliedResponse.PATH, () -> applied.haveApplied(at, 17, 30_000)));
       golden.encoded("usage url", url(server, "POST", UsageMessages.PATH, () -> nodes.usage(broker, usage)));
+      golden.encoded("storage status url", url(server, "POST", StorageMessages.STATUS_PATH,
+          () -> nodes.storageStatus(broker, new StorageMessages.StatusRequest("c", 101, null))));
+      golden.encoded("storage sync url", url(server, "POST", StorageMessages.SYNC_PATH,
+          () -> nodes.storageSync(broker, new StorageMessages.SyncRequest("c", 101, 17, true, 9))));
       golden.encoded("traffic url",
           url(server, "GET", TrafficReport.PATH, () -> nodes.traffic(broker, TIME_MS, TOPIC_ID)));
     }

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.ottla.broker.catalog.MetadataCatalog;
 import io.ottla.broker.http.internal.AppliedEndpoint;
 import io.ottla.broker.http.internal.ReplicaEndpoints;
+import io.ottla.broker.http.internal.StorageEndpoints;
 import io.ottla.broker.http.internal.TrafficEndpoint;
 import io.ottla.broker.http.internal.UsageEndpoint;
 import io.ottla.broker.queue.QueueCallCodec;
@@ -35,6 +36,7 @@ class InternalPathsTest {
       new ReplicaEndpoints(null, null, null, 1,
           MemoryBudget.unlimited(), null, null).addTo(server, QueueCallCodec.routes(null, null));
       UsageEndpoint.addTo(server, null, null);
+      StorageEndpoints.addTo(server, null);
       new AppliedEndpoint(new MetadataCatalog()).addTo(server);
       new TrafficEndpoint(null).addTo(server);
       ControllerRoutes.addTo(server, null, MonotonicClock.system(), null);

@@ -38,6 +38,7 @@ class MetadataJsonTest {
         .hasSize(MetadataRecord.class.getPermittedSubclasses().length - 1
             + MetadataRecord.SecurityRecord.class.getPermittedSubclasses().length - 1
             + MetadataRecord.RegistryRecord.class.getPermittedSubclasses().length - 1
+            + MetadataRecord.RemoteRecord.class.getPermittedSubclasses().length - 1
             + MetadataRecord.ScramRecord.class.getPermittedSubclasses().length);
   }
 
@@ -107,7 +108,7 @@ class MetadataJsonTest {
         Queue.paused Queue.shareGroup Queue.webhook Quota.clientId Quota.ip \
         Quota.user Quota.value RegisterBroker.rack RegisteredSchema.metadata \
         RegistrySettings.compatibility RegistrySettings.mode RegistrySettings.normalize RegistrySettings.policy \
-        RemoveQueue.topicId Schema.document ScramCredential.keyId""");
+        RemoteDownload.copy RemoveQueue.topicId Schema.document ScramCredential.keyId""");
   }
 
   private static List<String> goldenEntries() throws IOException {

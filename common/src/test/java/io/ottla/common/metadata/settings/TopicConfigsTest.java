@@ -28,7 +28,7 @@ class TopicConfigsTest {
   @CsvSource({"retention.ms,-2", "retention.ms,1h", "retention.ms,''", "retention.ms,9223372036854775808",
       "min.insync.replicas,0", "cleanup.policy,shred", "cleanup.policy,''", "compression.type,rar",
       "message.timestamp.type,createtime", "min.cleanable.dirty.ratio,NaN", "segment.bytes,1", "no.such.key,1",
-      "remote.storage.enable,true", "max.decompressed.message.bytes,1000", "leader.replication.throttled.replicas,0"})
+      "max.decompressed.message.bytes,1000", "leader.replication.throttled.replicas,0"})
   void otherValuesAreRefusedWithTheNameInTheMessage(String name, String value) {
     assertThat(TopicConfigs.problem(name, value)).hasValueSatisfying(problem -> assertThat(problem).contains(name));
   }

@@ -1,0 +1,62 @@
+package io.ottla.broker.remote.status;
+
+import io.ottla.broker.remote.bucket.Bucket;
+import io.ottla.broker.remote.bucket.BucketException;
+import io.ottla.common.time.MonotonicClock;
+import io.ottla.common.wire.replica.StorageMessages.BucketState;
+import java.time.Duration;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Tests the bucket with one listing when an operator requests the status, so that wrong credentials are reported before
+ * the first upload. At most one listing runs at a time, and its result is reused briefly. Thread-safe.
+ */
+public final class BucketProbe {
+  private static final long REUSE_MS = 1_000;
+
+  private final Bucket bucket;
+  private final MonotonicClock clock;
+  private final Duration patience;
+  private @Nullable CompletableFuture<Result> latest;
+  private long startedMs;
+
+  /** @param error null if the state is OK */
+  record Result(BucketState state, @Nullable String error) {}
+
+  /** @param patience how long a caller waits for the listing */
+  public BucketProbe(Bucket bucket, MonotonicClock clock, Duration patience) {
+    this.bucket = bucket;
+    this.clock = clock;
+    this.patience = patience;
+  }
+
+  Result test(String clusterId) {
+    return current(clusterId).copy().completeOnTimeout(
+        new Result(BucketState.UNAVAILABLE, "The bucket has not responded within " + patience.toMillis() + " ms."),
+        patience.toMillis(), TimeUnit.MILLISECONDS).join();
+  }
+
+  private synchronized CompletableFuture<Result> current(String clusterId) {
+    if (latest == null || (latest.isDone() && clock.millis() - startedMs >= REUSE_MS)) {
+      startedMs = clock.millis();
+      latest =
+          CompletableFuture.supplyAsync(() -> list(clusterId), Thread.ofVirtual().name("ottla-bucket-probe")::start);
+    }
+    return latest;
+  }
+
+  private Result list(String clusterId) {
+    try {
+      bucket.list(clusterId + "/checkpoints/", true, null);
+      return new Result(BucketState.OK, null);
+    } catch (BucketException e) {
+      return new Result(switch (e.reason()) {
+        case NO_BUCKET -> BucketState.NO_BUCKET;
+        case DENIED -> BucketState.DENIED;
+        case MISSING, UNAVAILABLE, CORRUPT -> BucketState.UNAVAILABLE;
+      }, e.getMessage());
+    }
+  }
+}
