@@ -88,6 +88,11 @@ public final class Manifests {
     return decoding(object.metaKey(), () -> ObjectMeta.decode(bucket.read(object.metaKey(), MAX_OBJECT_BYTES), object));
   }
 
+  /** Returns whether the bucket has responded, and the object is missing or corrupt. */
+  public static boolean isLost(BucketException failure) {
+    return failure.reason() == Reason.MISSING || failure.reason() == Reason.CORRUPT;
+  }
+
   /** Returns the number for the manifest that replaces the one with this key. */
   public static long nextNumber(@Nullable String previousKey) {
     Name previous = previousKey == null ? null : ObjectKeys.parse(previousKey);
@@ -142,7 +147,7 @@ public final class Manifests {
             verify(manifest);
             return new Stored(name.key(), manifest);
           } catch (BucketException e) {
-            if (e.reason() != Reason.MISSING && e.reason() != Reason.CORRUPT) {
+            if (!isLost(e)) {
               throw e;
             }
             firstProblem = firstProblem == null ? e.getMessage() : firstProblem;

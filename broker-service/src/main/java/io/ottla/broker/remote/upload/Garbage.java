@@ -9,6 +9,7 @@ import io.ottla.broker.remote.format.ObjectKeys.Name;
 import io.ottla.broker.remote.format.PageEntry;
 import io.ottla.broker.remote.format.RemoteObject;
 import io.ottla.broker.remote.status.RemoteStatus.Counter;
+import io.ottla.broker.remote.store.Manifests;
 import io.ottla.common.id.TopicIdPartition;
 import io.ottla.common.metadata.remote.RemoteLog;
 import java.util.ArrayDeque;
@@ -176,7 +177,7 @@ final class Garbage {
         }
       } catch (BucketException e) {
         // Another leader's sweep or the deletion of the topic has taken over, and also finds the remaining objects.
-        if (e.reason() != BucketException.Reason.MISSING && e.reason() != BucketException.Reason.CORRUPT) {
+        if (!Manifests.isLost(e)) {
           throw e;
         }
       }

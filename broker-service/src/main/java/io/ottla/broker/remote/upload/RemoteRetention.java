@@ -4,6 +4,7 @@ import io.ottla.broker.log.PartitionLog;
 import io.ottla.broker.log.Retention;
 import io.ottla.broker.log.cleaner.Hold;
 import io.ottla.broker.log.cleaner.RetentionPlan;
+import io.ottla.broker.remote.bucket.BucketException;
 import io.ottla.broker.remote.format.Manifest;
 import io.ottla.broker.remote.format.RemoteObject;
 import io.ottla.broker.remote.store.Manifests;
@@ -77,7 +78,15 @@ final class RemoteRetention {
 
   /** Returns whether the committed manifest still lists offsets below the committed start. */
   boolean hasOutdatedManifest(RemoteLog remote) {
-    return remote.manifest() != null && summary(remote).manifestStart() < remote.startOffset();
+    try {
+      return remote.manifest() != null && summary(remote).manifestStart() < remote.startOffset();
+    } catch (BucketException e) {
+      // Deleting all remote records is the way out for a partition whose manifest is lost.
+      if (remote.isEmpty() && Manifests.isLost(e)) {
+        return true;
+      }
+      throw e;
+    }
   }
 
   private Summary summary(RemoteLog remote) {
