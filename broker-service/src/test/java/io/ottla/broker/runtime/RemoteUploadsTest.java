@@ -23,6 +23,7 @@ import io.ottla.broker.remote.upload.UploadContext;
 import io.ottla.common.id.TopicIdPartition;
 import io.ottla.common.metadata.ConfigResource;
 import io.ottla.common.metadata.MetadataImage;
+import io.ottla.common.metadata.MetadataLevel;
 import io.ottla.common.metadata.MetadataRecord;
 import io.ottla.common.metadata.MetadataRecord.RemoteRecord;
 import io.ottla.common.metadata.QuorumRecovery;
@@ -109,6 +110,7 @@ class RemoteUploadsTest extends SteppedBrokers {
   }
 
   private UUID tiered(int partitions, RemoteOrigin... origins) {
+    change(new MetadataRecord.FeatureLevel(MetadataLevel.FEATURE, MetadataLevel.RELEASE_0_3));
     UUID topic = topic(partitions, 2, 1);
     change(new RemoteRecord.Topic(topic, RemoteTopic.Kind.TIERED, 2, 2, List.of(origins)));
     return topic;

@@ -93,7 +93,12 @@ final class Garbage {
   }
 
   private boolean isDue() {
-    return !queue.isEmpty() && queue.element().dueMs() <= cluster.monotonicMs() && cluster.allowsDeletion();
+    if (queue.isEmpty() || queue.element().dueMs() > cluster.monotonicMs() || !cluster.allowsDeletion()) {
+      return false;
+    }
+    // The manifest of an unverified log does not show which objects are needed.
+    Tiering tiering = cluster.tiering(id);
+    return tiering == null || tiering.isVerified();
   }
 
   /**
@@ -215,7 +220,7 @@ final class Garbage {
         throw new BucketException(BucketException.Reason.UNAVAILABLE,
             "Cannot delete the orphans of " + id + ", because no controller has confirmed the metadata.");
       }
-      if (!cluster.allowsDeletion() || queue.element().recoveryEpoch() != cluster.recoveryEpoch()) {
+      if (!isDue() || queue.element().recoveryEpoch() != cluster.recoveryEpoch()) {
         return false;
       }
       Tiering tiering = cluster.tiering(id);

@@ -77,7 +77,7 @@ final class UploadSim {
       case 0, 1, 2, 3 -> cluster.produce(1 + random.nextInt(4));
       case 4 -> cluster.produceInTransaction(random.nextInt(PRODUCERS));
       case 5, 6 -> cluster.endTransaction(random.nextInt(PRODUCERS), random.nextBoolean());
-      case 7 -> cluster.elect(random.nextInt(2));
+      case 7 -> elect();
       case 8, 9, 10 -> broker.applyMetadata();
       case 11 -> broker.role = cluster.state();
       case 12, 13 -> broker.retainLocally();
@@ -92,6 +92,16 @@ final class UploadSim {
       default -> step(broker);
     }
     highestStart = Math.max(highestStart, cluster.remote().startOffset());
+  }
+
+  private void elect() {
+    cluster.elect(random.nextInt(2));
+    if (random.nextBoolean()) {
+      // The new leader runs before its broker has published the image.
+      cluster.leader().role = cluster.state();
+      cluster.leader().retainLocally();
+      step(cluster.leader());
+    }
   }
 
   private void rareEvent(Broker broker) {
@@ -138,7 +148,7 @@ final class UploadSim {
   }
 
   private Outcome send(Commit commit) {
-    int fate = random.nextInt(10);
+    int fate = random.nextInt(7);
     if (fate == 0) {
       delayed.add(commit);
     }
