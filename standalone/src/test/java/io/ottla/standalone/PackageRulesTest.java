@@ -32,8 +32,8 @@ class PackageRulesTest {
   private static final String BROKER = "io.ottla.broker.";
   /** The first two cells of a row. Only the broker's tables have a third, and their second lists what may be used. */
   private static final Pattern ROW =
-      Pattern.compile("(?m)^\\| ((?:`[a-z.]+`(?:, )?)+)( \\(pure\\))? \\|([^|\\n]*)\\|(.*\\|)?$");
-  private static final Pattern NAME = Pattern.compile("[a-z.]+");
+      Pattern.compile("(?m)^\\| ((?:`[a-z0-9.]+`(?:, )?)+)( \\(pure\\))? \\|([^|\\n]*)\\|(.*\\|)?$");
+  private static final Pattern NAME = Pattern.compile("[a-z0-9.]+");
   private static final List<String> FEATURES =
       List.of("records", "group", "transaction", "queue", "registry", "schema", "admin");
   private static final Pattern IMPURE_TYPE = Pattern.compile("java\\.lang\\.(Thread|ThreadLocal|Process\\w*|Runtime)"
