@@ -11,7 +11,6 @@ import io.ottla.broker.remote.upload.RemoteUploads;
 import io.ottla.broker.remote.upload.UploadContext;
 import io.ottla.common.config.NodeConfig;
 import io.ottla.common.random.RandomSource;
-import org.springframework.beans.factory.ObjectProvider;
 import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Conditional;
 import org.springframework.context.annotation.Configuration;
@@ -22,8 +21,8 @@ import org.springframework.context.annotation.Configuration;
 class RemoteUploadWiring {
   @Bean
   UploadContext uploadContext(NodeConfig config, Bucket bucket, Manifests manifests, ObjectUploader uploader,
-      ObjectProvider<CheckpointGate> checkpoints, RetentionHolds holds, RemoteStatus status) {
-    return new UploadContext(bucket, manifests, uploader, checkpoints.getIfAvailable(() -> CheckpointGate.OPEN), holds,
+      CheckpointGate checkpoints, RetentionHolds holds, RemoteStatus status) {
+    return new UploadContext(bucket, manifests, uploader, checkpoints, holds,
         status, config.remoteStorage().taskIntervalMs());
   }
 
