@@ -64,7 +64,14 @@ final class RestoredSettings {
    */
   RestoredSettings(String topic, Map<String, String> stored, Map<String, String> temporary, int replicationFactor,
       Consumer<String> warnings, Consumer<String> notices) {
-    this.temporary = temporary;
+    this.temporary = new TreeMap<>(temporary);
+    if ("true".equals(stored.get(BucketSettings.COPIED))) { // only a compacted topic can have a copy
+      this.temporary.putIfAbsent(BucketSettings.COPIED,
+          "" + temporary.getOrDefault(CLEANUP_POLICY, "").contains("compact"));
+    }
+    if ("-1".equals(stored.get(LOCAL_RETENTION_MS))) { // it must not exceed the retention.ms of a pause
+      this.temporary.put(LOCAL_RETENTION_MS, "-2");
+    }
     this.warnings = warnings;
     this.topic = topic;
     this.replicationFactor = replicationFactor;
@@ -87,11 +94,8 @@ final class RestoredSettings {
         .asText(sourceDefaults.getOrDefault("log.cleanup.policy", "delete"));
     Map<String, String> settings = new TreeMap<>(Map.of(CLEANUP_POLICY, policy, RETENTION_MS, PAUSED_MS,
         RETENTION_BYTES, "-1", MIN_COMPACTION_LAG, PAUSED_MS, MAX_COMPACTION_LAG, Long.toString(Long.MAX_VALUE)));
-    if (topic.path("configs").path(LOCAL_RETENTION_MS).asText().equals("-1")) { // it must not exceed retention.ms
-      settings.put(LOCAL_RETENTION_MS, "-2");
-    }
     if (BucketTopic.isCopy(topic)) {
-      settings.put("remote.backup.enable", "true");
+      settings.put(BucketSettings.COPIED, "true");
     }
     return settings;
   }
@@ -141,7 +145,9 @@ final class RestoredSettings {
         beforeLoading.put(name, own.get(name));
       }
       // The default of remote.storage.enable is copied to new topics, so no existing topic inherits it.
-      if (own.containsKey(name) || defaults.isEmpty() || name.equals("remote.storage.enable")) {
+      // BucketSettings has decided whether the topic keeps an inherited copy.
+      if (own.containsKey(name) || defaults.isEmpty() || name.equals(BucketSettings.TIERED)
+          || (name.equals(BucketSettings.COPIED) && !temporary.containsKey(name))) {
         continue;
       }
       String target = defaults.getFirst().path("value").asText();
@@ -159,6 +165,11 @@ final class RestoredSettings {
           beforeLoading.put(name, source);
         }
       }
+    }
+    // The target's default has tiered the topic because of its temporary cleanup policy. The topic is still empty.
+    if (has(described, BucketSettings.TIERED, "true") && effective(CLEANUP_POLICY, "").contains("compact")) {
+      temporary.put(BucketSettings.DELETE_ON_DISABLE, "true");
+      beforeLoading.putAll(Map.of(BucketSettings.TIERED, "false", BucketSettings.DELETE_ON_DISABLE, "true"));
     }
     return beforeLoading;
   }
@@ -201,7 +212,9 @@ final class RestoredSettings {
 
   /** Returns the change that replaces the temporary settings used during loading with the final settings. */
   Changes afterLoading(boolean paused) {
-    Changes changes = toFinal(name -> !paused || !DELETING.contains(name));
+    boolean copyWaits = "false".equals(temporary.get(BucketSettings.COPIED)); // for the final cleanup policy
+    Changes changes =
+        toFinal(name -> !paused || !(DELETING.contains(name) || (copyWaits && name.equals(BucketSettings.COPIED))));
     Map<String, String> set = new LinkedHashMap<>(own);
     set.keySet().retainAll(VALIDATING);
     set.putAll(changes.set());

@@ -25,6 +25,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.OptionalInt;
 import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
 
 /** Restores one topic at a time: creates it, and then loads and counts its records. */
 final class TopicRestore {
@@ -41,6 +42,7 @@ final class TopicRestore {
   private final Restore.Options options;
   private final Topics topics;
   private final Maintenance maintenance;
+  private @Nullable Boolean hasBucket;
 
   /** Chooses the settings that a topic has until its restore is complete. */
   @FunctionalInterface
@@ -130,9 +132,18 @@ final class TopicRestore {
   }
 
   private RestoredSettings settings(JsonNode topic, Consumer<String> notices) {
-    return new RestoredSettings(topic.path("name").asText(), Restore.configs(topic.path("configs")),
-        temporary.of(topic, sourceDefaults), factor(topic),
-        console::printErr, notices);
+    String name = Restore.name(topic);
+    Map<String, String> own = BucketSettings.adapt(Restore.configs(topic.path("configs")), sourceDefaults,
+        this::hasBucket, text -> notices.accept("topic " + name + ": " + text));
+    return new RestoredSettings(name, own, temporary.of(topic, sourceDefaults), factor(topic), console::printErr,
+        notices);
+  }
+
+  private boolean hasBucket() {
+    if (hasBucket == null) {
+      hasBucket = BucketSettings.hasBucket(client);
+    }
+    return hasBucket;
   }
 
   private int factor(JsonNode topic) {

@@ -30,6 +30,36 @@ class RestoredSettingsTest {
   }
 
   @Test
+  void aCopyStartsTogetherWithTheCompaction() {
+    Map<String, String> own = BucketSettings.adapt(Map.of("cleanup.policy", "compact"),
+        Map.of("log.remote.backup.enable", "true"), () -> true, notes::add);
+    RestoredSettings settings = settings(own, 1);
+    assertThat(settings.atCreation(true)).containsEntry("remote.backup.enable", "false");
+    assertThat(settings.afterLoading(true).set()).isEmpty();
+    assertThat(settings.afterLoading(false).set())
+        .isEqualTo(Map.of("cleanup.policy", "compact", "remote.backup.enable", "true"));
+  }
+
+  @Test
+  void settingsThatTheTargetWouldRejectAreOmitted() {
+    assertThat(BucketSettings.adapt(Map.of("remote.storage.enable", "true", "remote.backup.enable", "true"), Map.of(),
+        () -> false, notes::add)).isEmpty();
+    assertThat(notes).containsExactly("remote.storage.enable=true is omitted, because this cluster has no bucket");
+    targetDefault("remote.backup.enable", "log.remote.backup.enable", "false", "false");
+    assertThat(settings(Map.of(), 1).keepInheritedValues(Map.of("log.remote.backup.enable", "true"), described))
+        .isEmpty();
+  }
+
+  @Test
+  void aCompactedTopicThatTheTargetsDefaultHasTieredIsUntieredBeforeLoading() {
+    described.addObject().put("name", "remote.storage.enable").put("value", "true");
+    RestoredSettings settings = settings(Map.of("cleanup.policy", "compact"), 1);
+    assertThat(settings.keepInheritedValues(Map.of(), described)).containsEntry("remote.storage.enable", "false");
+    assertThat(settings.afterLoading(true).reset()).contains("remote.log.delete.on.disable");
+    assertThat(settings(Map.of(), 1).keepInheritedValues(Map.of(), described)).isEmpty();
+  }
+
+  @Test
   void settingsThatRejectRecordsApplyOnlyAfterLoading() {
     RestoredSettings settings = settings(
         Map.of("cleanup.policy", "compact,delete", "max.message.bytes", "200", "segment.ms", "5"), 1);

@@ -111,10 +111,10 @@ class StorageApiTest {
     assertThat(status.path("checkpoint_age_ms").asLong()).isEqualTo(40);
     assertThat(status.at("/problems/0").asText()).contains("Brokers [1, 2, 3] have no bucket");
     assertThat(status.at("/sources").toString()).isEqualTo("[{\"cluster_id\":\"lost\",\"is_adopted\":false}]");
-    assertThat(status.at("/topics/1").toString()).contains("""
+    assertThat(status.path("topics").toString()).contains("""
         {"topic_name":"cold","mode":"TIERED","state":"ACTIVE","local_bytes":660,"remote_bytes":7000,\
         "upload_lag_ms":8000,"last_error":"No upload.\"""");
-    assertThat(status.at("/topics/2/mode").asText()).isEqualTo("LOCAL");
+    assertThat(status.path("topics").toString()).contains("\"orders\",\"mode\":\"LOCAL\"");
     assertThat(json(server.get("admin", STORAGE + "?topic=cold"), 200).at("/topics/0/partitions/0").toString())
         .contains("\"remote_start_offset\":3,\"remote_end_offset\":40", "\"local_start_offset\":30");
     json(server.get("admin", STORAGE + "?topic=nope"), 404);
