@@ -41,7 +41,11 @@ class ClusterCheckpointIT {
     cluster.with("remote.storage.secret.file",
         Files.writeString(directory.resolve("secret"), "s".repeat(32)).toString());
     boolean failed = true;
-    cluster.start(ClusterHarness.place("ClusterCheckpointIT"));
+    Path home = ClusterHarness.place("ClusterCheckpointIT");
+    if (Files.exists(home)) {
+      ClusterHarness.deleteTree(home); // a failed run keeps its directory
+    }
+    cluster.start(home);
     try {
       createState(directory);
       ottla("backup", directory.resolve("backup").toString());
