@@ -4,6 +4,7 @@ import io.ottla.broker.log.PartitionLog;
 import io.ottla.broker.partition.CompactedLeader;
 import io.ottla.broker.remote.bucket.BucketException;
 import io.ottla.broker.remote.bucket.BucketException.Reason;
+import io.ottla.broker.remote.bucket.Content;
 import io.ottla.broker.remote.format.Manifest;
 import io.ottla.broker.remote.format.ObjectKeys;
 import io.ottla.broker.remote.format.RemoteObject;
@@ -27,6 +28,9 @@ import org.slf4j.LoggerFactory;
  * <p>A source cluster that still runs can delete the copy. A deleted object never returns, so while the copy is
  * complete, every earlier attempt has used it. Otherwise the attempt takes the source's newest copy, but only if that
  * has exactly the records that the log already has: a mixture could have a value without its tombstone.
+ *
+ * <p>A quorum recovery can lose the commit that ends a download, when the source's copy is long gone. The leader
+ * therefore first writes a marker to the partition's own directory, which stays until the directory has a copy.
  */
 final class CopyDownload {
   private static final Logger LOG = LoggerFactory.getLogger(CopyDownload.class);
@@ -35,6 +39,7 @@ final class CopyDownload {
 
   private final CompactedLeader leader;
   private final PartitionLog log;
+  private final String ownDirectory;
   private final RemoteLog wanted;
   private final CopyServices services;
   private final Manifests manifests;
@@ -42,10 +47,12 @@ final class CopyDownload {
   private Manifest copy = Manifest.empty(0);
   /** The offset below which the log is known to have the records of {@link #copy}. */
   private long offset;
+  private boolean downloadedBefore;
 
-  CopyDownload(CompactedLeader leader, RemoteLog wanted, CopyServices services, Steps steps) {
+  CopyDownload(CompactedLeader leader, String clusterId, RemoteLog wanted, CopyServices services, Steps steps) {
     this.leader = leader;
     this.log = leader.replica().log();
+    this.ownDirectory = ObjectKeys.copyDirectory(clusterId, log.id());
     this.wanted = wanted;
     this.services = services;
     this.manifests = services.objects().manifests();
@@ -54,6 +61,19 @@ final class CopyDownload {
 
   /** Downloads the rest of the copy, and opens the partition to clients. */
   void run(long generation) {
+    steps.run(() -> downloadedBefore = log.logEndOffset() >= wanted.endOffset()
+        && services.objects().bucket().entries(ownDirectory, true).iterator().hasNext());
+    if (!downloadedBefore) {
+      download();
+    }
+    TopicIdPartition id = log.id();
+    steps.run(() -> services.commit(new Commit(id.topicId(), id.partition(), leader.epoch(), null,
+        RemoteLog.none(generation), CommitRemoteLogsRequest.Type.DOWNLOADED)));
+    LOG.info("event=copy_downloaded partition={} topic={} start={} end={} bytes={}", id, leader.replica().topic(),
+        log.logStartOffset(), log.logEndOffset(), copy.bytes());
+  }
+
+  private void download() {
     steps.run(this::choose);
     while (offset < copy.endOffset()) {
       steps.run(this::restoreNext);
@@ -61,11 +81,7 @@ final class CopyDownload {
     }
     await(leader::isCommitted);
     await(() -> leader.startAt(copy.startOffset()));
-    TopicIdPartition id = log.id();
-    steps.run(() -> services.commit(new Commit(id.topicId(), id.partition(), leader.epoch(), null,
-        RemoteLog.none(generation), CommitRemoteLogsRequest.Type.DOWNLOADED)));
-    LOG.info("event=copy_downloaded partition={} topic={} start={} end={} bytes={}", id, leader.replica().topic(),
-        copy.startOffset(), copy.endOffset(), copy.bytes());
+    steps.run(() -> services.objects().bucket().put(ObjectKeys.downloadMarker(ownDirectory), Content.of(new byte[0])));
   }
 
   private void choose() {

@@ -129,7 +129,7 @@ final class CopyJob implements Steps {
   private void attempt(boolean now) {
     RemoteLog download = view().download();
     if (download != null) {
-      new CopyDownload(leader, download, services, this).run(generation);
+      new CopyDownload(leader, broker.clusterId(), download, services, this).run(generation);
     }
     copy.refresh(now);
     failure = null;

@@ -26,12 +26,16 @@ final class CopySweep {
   private final String directory;
   private final int leaderEpoch;
   private final CopyServices services;
-  /** When each garbage object was found, oldest first. */
-  private final SequencedMap<String, Long> marked = new LinkedHashMap<>();
+  /** The garbage, oldest first. */
+  private final SequencedMap<String, Mark> marked = new LinkedHashMap<>();
+  /** The keys of the copies that were committed at or since the last listing. Their garbage is not an orphan. */
+  private final Set<String> named = new HashSet<>();
   private long listingDueMs = Long.MIN_VALUE;
   private long delayMs;
   private List<String> adopted = List.of();
   private boolean overflowed;
+
+  private record Mark(long foundMs, boolean orphan) {}
 
   CopySweep(String directory, int leaderEpoch, CopyServices services) {
     this.directory = directory;
@@ -39,7 +43,12 @@ final class CopySweep {
     this.services = services;
   }
 
-  void onCommit() {
+  /** @param live the keys of the committed copy */
+  void onCommit(Set<String> live) {
+    if (named.size() > live.size() + MAX_MARKED) { // the listings fail, and the set only serves a counter
+      named.clear();
+    }
+    named.addAll(live);
     listingDueMs = Long.MIN_VALUE;
   }
 
@@ -57,7 +66,7 @@ final class CopySweep {
    */
   Set<String> list(CopyView view, Set<String> live) {
     Set<String> missing = new HashSet<>(live);
-    SequencedMap<String, Long> found = new LinkedHashMap<>(marked);
+    SequencedMap<String, Mark> found = new LinkedHashMap<>(marked);
     boolean full = false;
     for (String listed : Stream.concat(Stream.of(directory), view.adopted().stream()).toList()) {
       for (Bucket.Entry entry : services.objects().bucket().entries(listed, true)) {
@@ -65,7 +74,8 @@ final class CopySweep {
         if (name != null && (!listed.equals(directory) || !isOfLaterWriter(name, view))) {
           full |= found.size() >= MAX_MARKED;
           if (!full) {
-            found.putIfAbsent(entry.key(), services.clock().millis());
+            found.putIfAbsent(entry.key(), new Mark(services.clock().millis(), listed.equals(directory)
+                && !named.contains(entry.key()) && !entry.key().equals(ObjectKeys.downloadMarker(directory))));
           }
         }
       }
@@ -73,6 +83,9 @@ final class CopySweep {
     if (missing.isEmpty()) {
       marked.putAll(found);
       overflowed = full;
+      if (!full) {
+        named.retainAll(live);
+      }
       adopted = view.adopted();
       listingDueMs = services.clock().millis() + PERIOD_MS;
     }
@@ -85,7 +98,7 @@ final class CopySweep {
   }
 
   boolean isDeletionDue() {
-    return !marked.isEmpty() && services.clock().millis() - marked.firstEntry().getValue() >= delayMs;
+    return !marked.isEmpty() && services.clock().millis() - marked.firstEntry().getValue().foundMs() >= delayMs;
   }
 
   void deleteSome() {
@@ -93,7 +106,9 @@ final class CopySweep {
       String key = marked.firstEntry().getKey();
       services.objects().bucket().delete(key);
       services.objects().manifests().forget(key);
-      marked.remove(key);
+      if (marked.pollFirstEntry().getValue().orphan()) {
+        services.objects().status().add(RemoteStatus.Counter.ORPHANS, 1);
+      }
       services.objects().status().add(RemoteStatus.Counter.DELETED_OBJECTS, 1);
     }
   }

@@ -47,6 +47,7 @@ final class PartitionCopy {
   /** When the copy last had all stable records. */
   private long currentAtMs;
   private long lastDurationMs;
+  private long nextNumber;
 
   private record Committed(Stored stored, List<RemoteObject> objects) {
     Set<String> keys() {
@@ -142,6 +143,7 @@ final class PartitionCopy {
     });
     if (committed != null) {
       committed.objects().forEach(object -> known.put(object.baseOffset(), Part.inherited(object)));
+      sweep.onCommit(committed.keys());
     }
     loaded = true;
   }
@@ -154,13 +156,15 @@ final class PartitionCopy {
       return;
     }
     services.checkpoints().await(view.index());
-    Stored stored = manifests.write(directory, leader.epoch(), Manifests.nextNumber(previous), view.generation(),
-        manifest, services.random());
+    // Each attempt has a higher number, so a restore prefers a committed manifest to that of an earlier attempt.
+    long number = Math.max(nextNumber, Manifests.nextNumber(previous));
+    nextNumber = number + 1;
+    Stored stored = manifests.write(directory, leader.epoch(), number, view.generation(), manifest, services.random());
     committed = null;
     services.commit(new Commit(id.topicId(), id.partition(), leader.epoch(), previous,
         stored.toLog(view.generation()), CommitRemoteLogsRequest.Type.MANIFEST));
     committed = new Committed(stored, manifest.objects());
-    sweep.onCommit();
+    sweep.onCommit(committed.keys());
     LOG.debug("event=copy_committed partition={} start={} end={} bytes={}", id, manifest.startOffset(),
         manifest.endOffset(), manifest.bytes());
   }

@@ -59,6 +59,11 @@ public final class ObjectKeys {
     return directory(clusterId, partition) + COPY;
   }
 
+  /** Returns the key of the empty object that marks a restored copy as downloaded. No other key has generation 0. */
+  public static String downloadMarker(String copyDirectory) {
+    return page(copyDirectory, 0, 0, 0, 0);
+  }
+
   public static String log(String directory, long baseOffset, int leaderEpoch, long generation, long random) {
     return directory + String.format(Locale.ROOT, "%020d-%d-%d-%016x", baseOffset, leaderEpoch, generation, random)
         + LOG;

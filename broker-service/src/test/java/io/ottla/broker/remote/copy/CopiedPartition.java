@@ -95,7 +95,7 @@ final class CopiedPartition implements Steps {
   }
 
   void download() {
-    new CopyDownload(replicas.leader(), Objects.requireNonNull(view().download()), services, this)
+    new CopyDownload(replicas.leader(), clusterId, Objects.requireNonNull(view().download()), services, this)
         .run(view().generation());
   }
 

@@ -12,13 +12,17 @@ import io.ottla.broker.partition.OffsetSpec;
 import io.ottla.broker.partition.Partition;
 import io.ottla.broker.partition.ReadOutcome;
 import io.ottla.broker.partition.ReplicaChoice;
+import io.ottla.broker.remote.format.ObjectKeys;
 import io.ottla.common.error.ErrorCode;
 import io.ottla.common.memory.HeldMemory;
 import io.ottla.common.metadata.MetadataRecord.RemoteRecord;
+import io.ottla.common.metadata.remote.RemoteLog;
 import io.ottla.common.record.Compression;
 import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 class CopyDownloadTest {
   private final CopiedPartition source = new CopiedPartition();
@@ -45,7 +49,7 @@ class CopyDownloadTest {
 
   /** Stops a download after its first two objects. */
   private static void interrupt(CopiedPartition target) {
-    target.beforeStep(4, () -> target.replicas.elect(2));
+    target.beforeStep(5, () -> target.replicas.elect(2));
     assertThatThrownBy(target::download).hasMessageContaining("has ended");
     assertThat(target.replicas.records(2)).isNotEmpty();
   }
@@ -178,5 +182,61 @@ class CopyDownloadTest {
     second.sweepAfter(DELETE_DELAY_MS);
     assertThat(source.bucket.keys()).allMatch(key -> key.startsWith(second.directory()));
     assertThat(second.copied()).hasSize(20);
+  }
+
+  /** Gives the metadata its state from before the commit, as a quorum recovery can. */
+  private static void loseTheCommit(CopiedPartition target, RemoteLog download) {
+    target.replicas.change(new RemoteRecord.Download(target.replicas.id().topicId(), 0, download));
+    target.replicas.elect(2);
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void aCompleteLogOpensAfterALostCommitAlthoughTheSourcesCopyIsGone(boolean hasOwnCopy) {
+    source.fill("a", 20);
+    CopiedPartition target = restored();
+    List<String> ofSource = source.bucket.keys();
+    target.download();
+    target.replicas.write("b=acknowledged");
+    if (hasOwnCopy) {
+      target.sync();
+      target.sweepAfter(DELETE_DELAY_MS);
+      assertThat(source.bucket.keys()).doesNotContain(ObjectKeys.downloadMarker(target.directory()));
+    }
+    ofSource.forEach(source.bucket::remove);
+    loseTheCommit(target, source.view().log());
+    target.download();
+    assertThat(target.view().download()).isNull();
+    assertThat(target.replicas.records(2)).hasSize(21).containsEntry(20L, "b=acknowledged");
+  }
+
+  @Test
+  void aCompleteLogTakesNoRecordsOfASuccessorAfterALostCommit() {
+    source.fill("a", 20);
+    CopiedPartition target = restored();
+    RemoteLog download = source.view().log();
+    target.download();
+    source.replicas.write("b=later");
+    source.sync();
+    source.sweepAfter(DELETE_DELAY_MS);
+    loseTheCommit(target, download);
+    target.download();
+    assertThat(target.replicas.records(2)).hasSize(20);
+  }
+
+  @Test
+  void aPartOfASuccessorIsNotMistakenForACompleteLog() {
+    source.fill("a", 5);
+    CopiedPartition target = restored();
+    source.replicas.write("a0=new");
+    source.replicas.compact();
+    source.fill("b", 40);
+    source.sync();
+    source.sweepAfter(DELETE_DELAY_MS);
+    target.beforeStep(5, () -> target.replicas.elect(2));
+    assertThatThrownBy(target::download).hasMessageContaining("has ended");
+    assertThat(target.replicas.records(2).lastKey()).isGreaterThan(5);
+    target.download();
+    assertRestored(target);
   }
 }

@@ -16,6 +16,8 @@ import io.ottla.broker.remote.store.RemoteCommits.Outcome;
 import io.ottla.common.metadata.MetadataRecord.RemoteRecord;
 import io.ottla.common.metadata.remote.RemoteTopic;
 import io.ottla.common.wire.admin.CommitRemoteLogsRequest.Commit;
+import io.ottla.broker.remote.status.RemoteStatus.Counter;
+import io.ottla.broker.remote.store.Manifests.Stored;
 import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Test;
@@ -230,5 +232,39 @@ class PartitionCopyTest {
     assertThat(bucket.keys()).doesNotContainAnyElementsOf(old);
     assertThat(source.view().isVerified()).isTrue();
     assertThat(source.copied()).hasSize(10);
+  }
+
+  @Test
+  void aRestorePrefersTheCommittedManifestToThoseOfFailedAttempts() {
+    source.network = _ -> new Outcome(Kind.UNKNOWN, "No controller responds.");
+    for (int i = 0; i < 20; i++) {
+      replicas.write("a=" + i);
+      assertThatThrownBy(source::sync).hasMessageContaining("No controller responds.");
+    }
+    source.network = source::decide;
+    replicas.write("a=last");
+    source.sync();
+    assertThat(source.inspector().findNewest(source.directory(), _ -> true)).isNotNull()
+        .extracting(Stored::key).isEqualTo(source.view().log().manifest());
+  }
+
+  @Test
+  void onlyObjectsThatNoCommitHasNamedCountAsOrphans() {
+    replicas.write("a=1");
+    source.sync();
+    replicas.elect(2);
+    replicas.write("a=2");
+    source.sync();
+    source.sweepAfter(DELETE_DELAY_MS);
+    assertThat(source.status.count(Counter.DELETED_OBJECTS)).isEqualTo(3);
+    assertThat(source.status.count(Counter.ORPHANS)).isZero();
+
+    source.network = _ -> new Outcome(Kind.REJECTED, "The commit is rejected.");
+    replicas.write("a=3");
+    assertThatThrownBy(source::sync).hasMessageContaining("rejected");
+    source.network = source::decide;
+    source.sync();
+    source.sweepAfter(DELETE_DELAY_MS);
+    assertThat(source.status.count(Counter.ORPHANS)).isEqualTo(1);
   }
 }
