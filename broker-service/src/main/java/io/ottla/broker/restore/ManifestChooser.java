@@ -42,14 +42,11 @@ final class ManifestChooser {
       stored = manifests.findNewest(directory(source.origins().get(i), partition, true), _ -> true, start);
     }
     Manifest manifest = stored == null ? Manifest.empty(start) : stored.manifest();
-    String loss = manifest.endOffset() >= log.endOffset() ? null
-        : "the source had uploaded the records below offset " + log.endOffset() + ", but the bucket has only those "
-            + "below " + manifest.endOffset();
-    return new Choice(stored == null ? null : stored.key(), manifest, describe(manifest, manifest.endOffset(), loss));
+    return new Choice(stored == null ? null : stored.key(), manifest, describe(manifest, manifest.endOffset(), log));
   }
 
   /** Describes the restored part of a log, after which this cluster may have uploaded its own records. */
-  RestoredLog restoredPart(RemoteLog log, String ownClusterId) {
+  RestoredLog restoredPart(RemoteLog log, String ownClusterId, SourceTopic.Log source) {
     Manifest manifest = (log.manifest() == null ? Manifest.empty(0) : manifests.load(log.manifest()))
         .startingAt(log.startOffset(), manifests::page);
     long end = log.startOffset();
@@ -59,10 +56,13 @@ final class ManifestChooser {
       }
       end = object.endOffset();
     }
-    return describe(manifest, end, null);
+    return describe(manifest, end, source);
   }
 
-  private RestoredLog describe(Manifest manifest, long end, @Nullable String loss) {
+  private RestoredLog describe(Manifest manifest, long end, SourceTopic.Log source) {
+    String loss = end >= source.endOffset() ? null
+        : "the source had uploaded the records below offset " + source.endOffset() + ", but the restore has found only "
+            + "those below " + end;
     Iterator<RemoteObject> objects = manifests.objects(manifest, 0).iterator();
     return new RestoredLog(manifest.startOffset(), end, manifest.bytes(),
         objects.hasNext() ? objects.next().maxTimestamp() : null, loss);

@@ -83,16 +83,17 @@ public final class TopicRestorer {
       throw ErrorCode.TOPIC_EXISTS.exception("Topic " + topic.name() + " already exists, and was not restored from "
           + "this topic of cluster " + source.origin().clusterId() + ".");
     }
+    boolean adopted = source.origins().stream().anyMatch(origin -> image.remote().isAdopted(origin.clusterId()));
     return forEach(source, partition -> remote.kind() == RemoteTopic.Kind.TIERED
-        ? chooser.restoredPart(remote.log(partition), clusterId)
-        : describeCopy(source, partition));
+        ? chooser.restoredPart(remote.log(partition), clusterId, source.logs().get(partition))
+        : describeCopy(source, partition, adopted));
   }
 
   /** The metadata does not keep the end of a download, and the source's copy is deleted after an adoption. */
-  private RestoredLog describeCopy(SourceTopic source, int partition) {
+  RestoredLog describeCopy(SourceTopic source, int partition, boolean adopted) {
     try {
       RestoredLog found = chooser.choose(source, partition).log();
-      if (found.loss() == null) {
+      if (found.loss() == null || !adopted) {
         return found;
       }
     } catch (BucketException e) {

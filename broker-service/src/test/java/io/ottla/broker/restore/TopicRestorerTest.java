@@ -151,8 +151,10 @@ class TopicRestorerTest {
     String own = ObjectKeys.directory("new", new TopicIdPartition(new UUID(2, 2), 0));
     RemoteLog log =
         manifests.write(own, 4, 1, 5, upload(own, upload(3), 2, 4, 5), new SecureRandomSource()::nextLong).toLog(5);
-    assertThat(new ManifestChooser(manifests).restoredPart(log, "new").endOffset()).isEqualTo(30);
-    assertThat(new ManifestChooser(manifests).restoredPart(log.startingAt(45), "new").endOffset()).isEqualTo(45);
+    ManifestChooser chooser = new ManifestChooser(manifests);
+    SourceTopic.Log source = new SourceTopic.Log(GENERATION, 0, 30);
+    assertThat(chooser.restoredPart(log, "new", source)).isEqualTo(new RestoredLog(0, 30, 5, 1_000L, null));
+    assertThat(chooser.restoredPart(log.startingAt(45), "new", source).endOffset()).isEqualTo(45);
   }
 
   @Test
@@ -162,5 +164,33 @@ class TopicRestorerTest {
         List.of(new RemoteOrigin("second", new UUID(3, 3)), SOURCE), List.of(new SourceTopic.Log(900, 0, 0))));
     assertThat(request.logs().getFirst().manifest()).startsWith(DIRECTORY + "copy/manifest-");
     assertThat(request.logs().getFirst().endOffset()).isEqualTo(20);
+  }
+
+  @Test
+  void aSecondRestoreTakesTheNearestOriginThatHasACopy() {
+    RemoteOrigin second = new RemoteOrigin("second", new UUID(3, 3));
+    String ofSecond = ObjectKeys.copyDirectory("second", new TopicIdPartition(second.topicId(), 0));
+    SourceTopic third = new SourceTopic(Kind.COPY, List.of(new RemoteOrigin("third", new UUID(4, 4)), second, SOURCE),
+        List.of(new SourceTopic.Log(900, 0, 0)));
+    upload(DIRECTORY + "copy/", Manifest.empty(0), 2, 3, GENERATION);
+    bucket.store(ObjectKeys.downloadMarker(ofSecond), new byte[0]);
+    assertThat(restorer.preview(third).getFirst().endOffset()).isEqualTo(20);
+    upload(ofSecond, Manifest.empty(0), 3, 4, 7);
+    assertThat(restorer.preview(third).getFirst().endOffset()).isEqualTo(30);
+  }
+
+  @Test
+  void aRepeatedRestoreReportsTheLossAgain() {
+    upload(1);
+    SourceTopic source = tiered(0, 20);
+    RemoteLog log = create(source).logs().getFirst();
+    assertThat(new ManifestChooser(manifests).restoredPart(log, "new", source.logs().getFirst()).loss())
+        .contains("below offset 20", "below 10");
+
+    upload(DIRECTORY + "copy/", Manifest.empty(0), 1, 3, GENERATION);
+    SourceTopic copied = new SourceTopic(Kind.COPY, source.origins(), source.logs());
+    assertThat(restorer.describeCopy(copied, 0, false).loss()).contains("below offset 20", "below 10");
+    // After the adoption, this cluster has deleted the source's copy itself.
+    assertThat(restorer.describeCopy(copied, 0, true)).isEqualTo(new RestoredLog(0, 20, 0, null, null));
   }
 }
