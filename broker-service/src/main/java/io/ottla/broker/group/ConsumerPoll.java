@@ -64,6 +64,8 @@ public final class ConsumerPoll implements AutoCloseable {
   private boolean unconfirmed;
   private boolean checksReceipt;
   private @Nullable CompletableFuture<Poll> change;
+  /** The error of the bucket that has left a partition without a position, or null. */
+  private @Nullable OttlaException lookupFailure;
 
   /**
    * The parameters of a poll.
@@ -104,7 +106,7 @@ public final class ConsumerPoll implements AutoCloseable {
       // A half-full page is enough, because the next partition may have more than fits.
       boolean enough = !deliverable().isEmpty() && (count() >= request.maxRecords()
           || cursor.bytes() >= Math.min(request.settings().minBytes(), request.maxBytes() / 2));
-      OttlaException remote = cursor.remoteFailure();
+      OttlaException remote = cursor.remoteFailure() != null ? cursor.remoteFailure() : lookupFailure;
       long waitedMs = request.timeoutMs() - leftMs;
       if (remote != null && deliverable().isEmpty() && resets.isEmpty()
           && (leftMs <= 0 || !remote.code().retriable() || waitedMs >= LeaderRouter.MAX_BUCKET_WAIT_MS)) {
@@ -168,18 +170,29 @@ public final class ConsumerPoll implements AutoCloseable {
   }
 
   private void assign(Assignment assignment) {
-    cursor.assign(reset.begin(request.group(), request.member(), request.settings(), assignment));
+    lookupFailure = null;
+    cursor.assign(
+        reset.begin(request.group(), request.member(), request.settings(), assignment, e -> lookupFailure = e));
   }
 
   /** Applies the consumer's reset policy to the offsets that are outside their logs. */
   private void resetPositions(Map<Part, Long> offsets) {
     int left = MAX_RESET_CHARACTERS - resets.stream().mapToInt(done -> done.text().length()).sum();
     List<PositionReset> planned = new ArrayList<>();
+    List<Part> unresolved = new ArrayList<>();
     for (var offsetsLeft = offsets.entrySet().iterator(); left > 0 && offsetsLeft.hasNext();) {
       Map.Entry<Part, Long> offset = offsetsLeft.next();
-      Optional<PositionReset> plan = reset.plan(request.settings(), offset.getKey(), offset.getValue());
-      plan.ifPresent(planned::add);
-      left -= plan.map(one -> one.text().length()).orElse(0);
+      try {
+        Optional<PositionReset> plan = reset.plan(request.settings(), offset.getKey(), offset.getValue());
+        plan.ifPresent(planned::add);
+        left -= plan.map(one -> one.text().length()).orElse(0);
+      } catch (OttlaException e) {
+        if (!e.code().isRemoteFailure()) {
+          throw e;
+        }
+        lookupFailure = e;
+        unresolved.add(offset.getKey());
+      }
     }
     if (!planned.isEmpty()) {
       requireClient();
@@ -188,6 +201,8 @@ public final class ConsumerPoll implements AutoCloseable {
       // A concurrent seek or rebalance takes precedence over a reset.
       planned.stream().filter(one -> !cursor.isAt(one.part().id(), one.to())).forEach(resets::remove);
     }
+    // A position that is out of range would end every read of its topic.
+    unresolved.forEach(part -> cursor.suspend(part.id()));
   }
 
   private void awaitRecordsOrRebalance(long leftMs) {

@@ -20,6 +20,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.function.Consumer;
 import java.util.function.LongSupplier;
 
 /**
@@ -48,8 +49,14 @@ public final class OffsetReset {
     this.wallClock = wallClock;
   }
 
-  /** Sets a start position for each assigned partition that has none, unless its leader is unavailable. */
+  /** Sets a start position for each assigned partition that has none, unless its leader or bucket is unavailable. */
   public Assignment begin(String group, String member, ConsumerSettings settings, Assignment assignment) {
+    return begin(group, member, settings, assignment, _ -> {});
+  }
+
+  /** @param onRemoteFailure receives the error of a lookup that has failed in the bucket */
+  Assignment begin(String group, String member, ConsumerSettings settings, Assignment assignment,
+      Consumer<OttlaException> onRemoteFailure) {
     List<Part> parts = assignment.parts().stream().filter(part -> part.position() == null).toList();
     if (parts.isEmpty()) {
       return assignment;
@@ -62,7 +69,7 @@ public final class OffsetReset {
     parts.forEach(part -> byTopic.computeIfAbsent(part.topic(), _ -> new ArrayList<>()).add(part));
     List<GroupCall.Start> starts = new ArrayList<>();
     byTopic.forEach((topic, topicParts) -> starts
-        .addAll(starts(topic, topicParts, from(settings.offsetReset()), settings.isolation())));
+        .addAll(starts(topic, topicParts, from(settings.offsetReset()), settings.isolation(), onRemoteFailure)));
     return starts.isEmpty() ? assignment : groups.call(new GroupCall.StartAt(group, member, starts));
   }
 
@@ -70,7 +77,7 @@ public final class OffsetReset {
    * Computes the reset for a consumer whose offset may be out of range, without applying it.
    *
    * @return empty if the offset is within the log's range
-   * @throws OttlaException ILLEGAL_GROUP_STATE if the consumer's policy is {@code none}
+   * @throws OttlaException ILLEGAL_GROUP_STATE if the consumer's policy is {@code none}, or the error of the bucket
    */
   Optional<PositionReset> plan(ConsumerSettings settings, Part part, long offset) {
     int partition = part.id().partition();
@@ -88,10 +95,18 @@ public final class OffsetReset {
     // Offset 0 stands for the start of a partition, as in a partition that was created after the subscription.
     long to = switch (offset == 0 ? OffsetSpec.earliest() : from(policy)) {
       case OffsetSpec.Earliest _ -> range.beginning();
-      case OffsetSpec.AtTime(long timestamp) -> records.offsetAt(part.topic(), partition, timestamp).offset();
+      case OffsetSpec.AtTime time -> offsetAt(part, time, settings.isolation());
       default -> range.end(settings.isolation());
     };
     return Optional.of(new PositionReset(part, offset, to));
+  }
+
+  private long offsetAt(Part part, OffsetSpec.AtTime time, Isolation isolation) {
+    // The first attempt fails fast. A lookup that retried while the bucket is down would delay the other partitions.
+    Long found = offsets(part.topic(), List.of(part), time, isolation, failure -> {
+      throw failure;
+    }).get(part.id().partition());
+    return found != null ? found : records.offsetAt(part.topic(), part.id().partition(), time.timestamp()).offset();
   }
 
   /** Applies the planned resets at the coordinator, and returns the consumer's updated assignment. */
@@ -109,13 +124,14 @@ public final class OffsetReset {
   }
 
   /** Looks up start positions with one request per leader, and repeats this for partitions that a response omits. */
-  private List<GroupCall.Start> starts(String topic, List<Part> parts, OffsetSpec from, Isolation isolation) {
+  private List<GroupCall.Start> starts(String topic, List<Part> parts, OffsetSpec from, Isolation isolation,
+      Consumer<OttlaException> onRemoteFailure) {
     List<GroupCall.Start> starts = new ArrayList<>();
     List<Part> left = parts;
     int before;
     do {
       before = left.size();
-      Map<Integer, Long> offsets = offsets(topic, left, from, isolation);
+      Map<Integer, Long> offsets = offsets(topic, left, from, isolation, onRemoteFailure);
       left.stream().filter(part -> offsets.containsKey(part.id().partition())).forEach(part -> starts
           .add(new GroupCall.Start(part, new Position(offsets.getOrDefault(part.id().partition(), 0L), -1))));
       left = left.stream().filter(part -> !offsets.containsKey(part.id().partition())).toList();
@@ -124,10 +140,11 @@ public final class OffsetReset {
   }
 
   /** Resolves {@code from} to an offset in each partition whose leader is available. */
-  private Map<Integer, Long> offsets(String topic, List<Part> parts, OffsetSpec from, Isolation isolation) {
+  private Map<Integer, Long> offsets(String topic, List<Part> parts, OffsetSpec from, Isolation isolation,
+      Consumer<OttlaException> onRemoteFailure) {
     List<ReadPosition> positions = parts.stream().map(part -> new ReadPosition(part.id().partition(), from)).toList();
     Map<Integer, Long> offsets = new HashMap<>();
-    boolean remote;
+    OttlaException remote;
     try {
       // A limit of one record is enough, because the result also has the positions of the other partitions.
       TopicReadResult result = records.readNow(new TopicReadCommand(topic, positions, from, PAGE_BYTES, 1, 1, 1,
@@ -138,18 +155,20 @@ public final class OffsetReset {
         }
       });
       result.records().forEach(part -> offsets.put(part.partition(), part.records().getFirst().offset()));
-      remote = result.remoteFailure() != null;
+      remote = result.remoteFailure();
     } catch (OttlaException e) {
       if (e.code() == ErrorCode.BUSY) {
         throw e;
       }
       // No leader is available, or the topic was deleted. The next poll retries.
-      remote = e.code().awaitsBucket() || e.code() == ErrorCode.REMOTE_OBJECT_CORRUPT;
+      remote = e.code().isRemoteFailure() ? e : null;
     }
-    if (remote && from instanceof OffsetSpec.Earliest) {
-      // The log start does not depend on the bucket, and the poll can report the error only from a position.
+    if (remote != null && from instanceof OffsetSpec.Earliest) {
+      // The log start does not depend on the bucket.
       records.ranges(topic, positions.stream().map(ReadPosition::partition).toList(), HeldMemory.unlimited())
           .forEach((partition, range) -> offsets.putIfAbsent(partition, range.beginning()));
+    } else if (remote != null) {
+      onRemoteFailure.accept(remote);
     }
     return offsets;
   }

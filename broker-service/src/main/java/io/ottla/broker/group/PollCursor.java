@@ -90,6 +90,11 @@ final class PollCursor {
     }
   }
 
+  /** Leaves a partition out until the next {@link #assign}. */
+  void suspend(TopicIdPartition partition) {
+    cursors.remove(partition);
+  }
+
   void limitHeap(long bytes) {
     maxHeapBytes = bytes;
   }
@@ -201,7 +206,7 @@ final class PollCursor {
           found = List.of();
           throw e;
         }
-        if (e.code().awaitsBucket() || e.code() == ErrorCode.REMOTE_OBJECT_CORRUPT) {
+        if (e.code().isRemoteFailure()) {
           remoteFailure = e;
         }
         incomplete = true; // the topic's leaders are unavailable, or it was deleted

@@ -298,6 +298,11 @@ public enum ErrorCode {
     return this == REMOTE_READ_PENDING || this == REMOTE_STORAGE_UNAVAILABLE;
   }
 
+  /** Returns whether the records exist, but the bucket has not delivered them, temporarily or permanently. */
+  public boolean isRemoteFailure() {
+    return awaitsBucket() || this == REMOTE_OBJECT_CORRUPT;
+  }
+
   public OttlaException exception(String message) {
     return new OttlaException(this, message);
   }
