@@ -31,7 +31,9 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicReference;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -55,6 +57,10 @@ final class DeadLetterWriter {
   private final QueueServices services;
   private final SingleTask passes;
   private final AtomicReference<CompletableFuture<Boolean>> nextPass = new AtomicReference<>(new CompletableFuture<>());
+  /** The dead records that the bucket has not delivered. They are retried when all other records are copied. */
+  private final Map<Lease, OttlaException> postponed = new ConcurrentHashMap<>();
+  /** The leases of the current batch whose letters may have been written, and must therefore keep their numbers. */
+  private final Set<Lease> sent = ConcurrentHashMap.newKeySet();
   private volatile long retryAtMs = Long.MIN_VALUE;
   private volatile @Nullable String error;
   private long nextLogMs = Long.MIN_VALUE;
@@ -64,7 +70,8 @@ final class DeadLetterWriter {
     WRITTEN,
     /** The queue no longer has a dead-letter topic. */
     NO_TOPIC,
-    LOST
+    LOST,
+    POSTPONED
   }
 
   /** A dead record's content, with the position that workers have seen. */
@@ -142,11 +149,15 @@ final class DeadLetterWriter {
     int partitions =
         target == null ? 0 : services.view().image().topic(target).map(topic -> topic.partitions().size()).orElse(0);
     CoordinatorResult<List<Numbered>> dying = store.run((state, _) -> state.definition().deadLetterSecret() == null
-        ? state.dying(ReplayWindow.BATCH_SIZE).stream().map(dead -> new Numbered(dead, UNSIGNED, 0)).toList()
-        : state.letters().nextBatch(partitions));
+        ? state.dying(ReplayWindow.BATCH_SIZE, postponed.keySet()).stream().map(dead -> new Numbered(dead, UNSIGNED, 0))
+            .toList()
+        : state.letters().nextBatch(partitions, postponed.keySet()));
     List<Numbered> batch = QueueStore.uncommitted(dying);
+    sent.retainAll(batch.stream().map(one -> one.dead().lease()).toList());
     if (batch.isEmpty()) {
-      return CompletableFuture.completedFuture(false);
+      OttlaException unread = postponed.values().stream().findAny().orElse(null);
+      postponed.clear();
+      return unread == null ? CompletableFuture.completedFuture(false) : CompletableFuture.failedFuture(unread);
     }
     DeadLetterSecret secret = QueueStore.uncommitted(store.run((state, _) -> state.definition())).deadLetterSecret();
     Keys keys = new Keys(secret == null ? null : services.signatures().signer(secret.secret()),
@@ -189,7 +200,7 @@ final class DeadLetterWriter {
       store.change((state, _) -> {
         int signed = 0;
         for (Map.Entry<Numbered, CompletableFuture<Outcome>> copy : copies.entrySet()) {
-          if (!copy.getValue().isCompletedExceptionally()) {
+          if (!copy.getValue().isCompletedExceptionally() && copy.getValue().resultNow() != Outcome.POSTPONED) {
             Outcome outcome = copy.getValue().resultNow();
             state.settleDead(copy.getKey().dead().lease(), outcome != Outcome.LOST);
             signed += outcome == Outcome.WRITTEN && copy.getKey().serial() != UNSIGNED ? 1 : 0;
@@ -198,7 +209,7 @@ final class DeadLetterWriter {
         state.letters().addWritten(signed);
       });
       copies.values().forEach(Futures::result);
-      error = null;
+      error = postponed.values().stream().findAny().map(OttlaException::getMessage).orElse(null);
       return true;
     }, services.scheduler());
   }
@@ -216,6 +227,7 @@ final class DeadLetterWriter {
       if (source == null) {
         return Outcome.LOST;
       }
+      sent.add(numbered.dead().lease());
       RecordResult result = produce(numbered, target, letter(queue, keys, target, numbered, source, false), held);
       if (isTooLarge(result)) {
         // The headers still identify the original, so it can be read and redriven.
@@ -232,6 +244,12 @@ final class DeadLetterWriter {
         throw failed.code().exception(failed.message());
       }
       return Outcome.WRITTEN;
+    } catch (OttlaException e) {
+      if (!e.code().isRemoteFailure() || sent.contains(numbered.dead().lease())) {
+        throw e;
+      }
+      postponed.put(numbered.dead().lease(), e);
+      return Outcome.POSTPONED;
     }
   }
 

@@ -6,6 +6,7 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.UUID;
 import org.jspecify.annotations.Nullable;
 
@@ -86,22 +87,23 @@ public final class LetterLedger {
    * only after the current state is committed.
    *
    * @param partitions the partition count of the dead-letter topic
+   * @param postponed the records that cannot be read at present; a later batch gives them new serial numbers
    */
-  public List<Numbered> nextBatch(int partitions) {
-    List<Numbered> rest = rest();
-    if (!rest.isEmpty() || !queue.hasDying()) {
+  public List<Numbered> nextBatch(int partitions, Set<Lease> postponed) {
+    List<Numbered> rest = rest(postponed);
+    List<DeadRecord> next = rest.isEmpty() ? queue.dying(ReplayWindow.BATCH_SIZE, postponed) : List.of();
+    if (next.isEmpty()) {
       return rest;
     }
-    set(new Batch(batch.number() + 1, partitions, batch.written(),
-        queue.dying(ReplayWindow.BATCH_SIZE).stream().map(DeadRecord::lease).toList()));
-    return rest();
+    set(new Batch(batch.number() + 1, partitions, batch.written(), next.stream().map(DeadRecord::lease).toList()));
+    return rest(postponed);
   }
 
-  private List<Numbered> rest() {
+  private List<Numbered> rest(Set<Lease> postponed) {
     List<Numbered> rest = new ArrayList<>();
     for (int i = 0; i < batch.leases().size(); i++) {
       DeadRecord dead = queue.dying(batch.leases().get(i));
-      if (dead != null) {
+      if (dead != null && !postponed.contains(dead.lease())) {
         rest.add(new Numbered(dead, batch.number() * ReplayWindow.BATCH_SIZE + i, batch.partitions()));
       }
     }

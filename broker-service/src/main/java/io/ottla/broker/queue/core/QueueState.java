@@ -234,7 +234,13 @@ public final class QueueState {
 
   /** Returns dead records to copy. The caller may copy them only after the current state is committed. */
   public List<DeadRecord> dying(int max) {
-    return active.values().stream().flatMap(QueuePartition::dying).limit(max).toList();
+    return dying(max, Set.of());
+  }
+
+  /** Like {@link #dying(int)}, without the records of some leases. */
+  public List<DeadRecord> dying(int max, Set<Lease> excluded) {
+    return active.values().stream().flatMap(QueuePartition::dying).filter(dead -> !excluded.contains(dead.lease()))
+        .limit(max).toList();
   }
 
   /** Settles a dead record whose copy is acknowledged, or that is lost because its original is gone. */
