@@ -31,6 +31,9 @@ import org.jspecify.annotations.Nullable;
 /** The queue operations, which any broker serves by routing them to the queue's coordinator. Methods block. */
 final class ClusterQueueGateway {
   private static final long CANCEL_TIMEOUT_MS = 5_000;
+  /** The coordinator reports an unavailable bucket only after the request has waited for it. */
+  private static final RetryPolicy RECEIVE_POLICY =
+      RetryPolicy.DEFAULT.withErrors(code -> RetryPolicy.isTransient(code) && !code.awaitsBucket(), _ -> false);
 
   private final BrokerView view;
   private final CoordinatorRouter<QueueCalls> router;
@@ -65,7 +68,7 @@ final class ClusterQueueGateway {
     List<Long> holders = new ArrayList<>();
     try {
       List<Message> messages =
-          router.<QueueCall.Received>call(queue.name(), RetryPolicy.DEFAULT.withWait(command.timeoutMs()),
+          router.<QueueCall.Received>call(queue.name(), RECEIVE_POLICY.withWait(command.timeoutMs()),
               () -> requireWaiting(check), (coordinator, image, timeoutMs, afterUnknown) -> {
                 if (!afterUnknown) {
                   holders.clear();

@@ -72,6 +72,8 @@ final class Receivers {
   /** The last round in which the filter has held back records. */
   private long filteredRound;
   private long retryAtMs = Long.MAX_VALUE;
+  /** The error of the bucket in the last round, or null. */
+  private @Nullable OttlaException remoteFailure;
   private int knownPartitions;
   private volatile CompletableFuture<Object> newRecords = new CompletableFuture<>();
 
@@ -82,7 +84,12 @@ final class Receivers {
   private record Waiter(QueueCall.Receive call, @Nullable ShareScope scope, long deadlineMs, long round,
       CompletableFuture<QueueCall.Received> response) {}
 
-  private record Served(Waiter waiter, List<Message> messages) {}
+  /** @param failure the error to respond with instead of an empty list, or null */
+  private record Served(Waiter waiter, List<Message> messages, @Nullable OttlaException failure) {
+    Served(Waiter waiter, List<Message> messages) {
+      this(waiter, messages, null);
+    }
+  }
 
   /** What the reads of one round have found. */
   private static final class Round {
@@ -93,6 +100,14 @@ final class Receivers {
     private boolean sweeps;
     private boolean admitted;
     private boolean filterDeferred;
+    private @Nullable OttlaException remoteFailure;
+
+    void failed(@Nullable OttlaException error) {
+      if (error != null && error.code().isRemoteFailure()) {
+        // The error is retriable even for a corrupt object, because a worker that stopped would serve no partition.
+        remoteFailure = ErrorCode.REMOTE_STORAGE_UNAVAILABLE.exception(error.getMessage());
+      }
+    }
   }
 
   Receivers(QueueStore store, QueueState state, QueueServices services) {
@@ -228,7 +243,8 @@ final class Receivers {
               : filteredRound >= waiter.round() ? Math.max(0, SCAN_WAIT_MS - waiter.call().waitMs()) : LEADER_WAIT_MS;
       boolean over = now.monotonicMs() >= waiter.deadlineMs() + graceMs
           || image.broker(waiter.call().server()).map(BrokerRegistration::fenced).orElse(true);
-      return over && served.add(new Served(waiter, List.of()));
+      // An empty response would look like an empty queue. A share fetch must still report its acknowledgements.
+      return over && served.add(new Served(waiter, List.of(), waiter.scope() == null ? remoteFailure : null));
     });
     return served;
   }
@@ -237,10 +253,10 @@ final class Receivers {
     List<Served> served = QueueStore.uncommitted(result);
     if (!served.isEmpty()) {
       store.whenCommitted(result).whenComplete((_, failure) -> served.forEach(one -> {
-        if (failure == null) {
+        if (failure == null && one.failure() == null) {
           one.waiter().response().complete(new QueueCall.Received(one.messages()));
         } else {
-          one.waiter().response().completeExceptionally(failure);
+          one.waiter().response().completeExceptionally(failure != null ? failure : one.failure());
         }
       }));
     }
@@ -299,6 +315,7 @@ final class Receivers {
       List<Served> served = new ArrayList<>();
       serve(state, now, true, served);
       finishedRound = round.number;
+      remoteFailure = round.remoteFailure;
       // The partitions that had enough records were not read, and may now have too few for the other requests.
       round.progress |= admission.blocked() && served.stream().anyMatch(one -> one.waiter().scope() != null);
       cacheMemory.holdAnyway(cache.heapBytes());
@@ -380,8 +397,10 @@ final class Receivers {
         result = services.records().readNow(command(topic, plan), held);
       } catch (OttlaException e) {
         round.unavailable = true;
+        round.failed(e);
         return;
       }
+      round.failed(result.remoteFailure());
       round.unavailable |= !result.unavailable().isEmpty();
       Map<Integer, List<Record>> found = new HashMap<>();
       result.records()

@@ -40,6 +40,8 @@ public final class SimTopics implements RecordGateway {
 
   /** Executes the produce requests for dead letters. */
   public Function<ProduceCommand, RecordResult> producer = this::store;
+  /** The errors with which the reads of a partition of the queue's topic fail. */
+  final Map<Integer, ErrorCode> readErrors = new HashMap<>();
   private final Map<String, Partition> partitions = new HashMap<>();
   private final List<CompletableFuture<Object>> readers = new ArrayList<>();
 
@@ -120,6 +122,13 @@ public final class SimTopics implements RecordGateway {
     return new RecordResult.Written(number, append(command.topic(), number, record).offset(), timestamp);
   }
 
+  private void requireReadable(String topic, int partition) {
+    ErrorCode error = readErrors.get(partition);
+    if (error != null && topic.equals(WORK)) {
+      throw error.exception("The records are in tiered storage.");
+    }
+  }
+
   @Override
   public List<RecordResult> produce(ProduceCommand command, HeldMemory memory) {
     return List.of(producer.apply(command));
@@ -127,6 +136,7 @@ public final class SimTopics implements RecordGateway {
 
   @Override
   public ReadResult read(ReadCommand command, HeldMemory memory) {
+    requireReadable(command.topic(), command.partition());
     Partition partition = partition(command.topic(), command.partition());
     long from = ((OffsetSpec.At) command.from()).offset();
     List<Record> found = partition.read(from, command.maxRecords());
@@ -141,6 +151,7 @@ public final class SimTopics implements RecordGateway {
     HiddenOffsets hidden = new HiddenOffsets();
     int left = command.maxRecords();
     for (ReadPosition position : command.positions()) {
+      requireReadable(command.topic(), position.partition());
       Partition partition = partition(command.topic(), position.partition());
       long from = ((OffsetSpec.At) position.from()).offset();
       if (from < partition.start) {
