@@ -111,6 +111,9 @@ public final class ConsumerReads {
     } else if (offset >= committed.limit(isolation)) {
       found = committed.read(offset, isolation, maxBytes, minBytes, memory);
     } else if (committed.remote().contains(offset)) {
+      if (committed.onFollower()) { // local retention has passed the offset since the follower was chosen
+        throw ErrorCode.NOT_LEADER.exception("the follower's disk no longer has offset " + offset);
+      }
       found = committed.readRemote(offset, isolation, maxBytes, memory);
     } else {
       found = this.<ReadOutcome.@Nullable Ok>onDisk(committed, memory,

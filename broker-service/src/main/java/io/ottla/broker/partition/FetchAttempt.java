@@ -111,10 +111,11 @@ public final class FetchAttempt {
     CommittedLog committed = source.committed();
     long offset = source.position().offset();
     int epoch = source.position().lastFetchedEpoch();
-    boolean diverges = epoch >= 0 && offset > committed.logStart() && offset <= committed.highWatermark()
+    boolean local = offset >= committed.logStart() && !committed.remote().contains(offset);
+    boolean diverges = local && epoch >= 0 && offset > committed.logStart() && offset <= committed.highWatermark()
         && source.partition().endOfEpoch(committed, epoch)
             .filter(end -> end.epoch() == epoch && end.endOffset() >= offset).isEmpty();
-    if (offset < committed.logStart() || offset > committed.logEnd() || diverges) {
+    if (!local || offset > committed.logEnd() || diverges) {
       throw ErrorCode.NOT_LEADER.exception("The follower cannot serve offset " + offset + ".");
     }
   }

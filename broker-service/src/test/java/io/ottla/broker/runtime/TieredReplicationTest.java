@@ -8,9 +8,15 @@ import io.ottla.broker.log.PartitionLog;
 import io.ottla.broker.log.TransactionalLogs;
 import io.ottla.broker.log.guard.GuardMatch;
 import io.ottla.broker.partition.AppendOutcome;
+import io.ottla.broker.partition.DirectPartition;
+import io.ottla.broker.partition.FetchAttempt;
+import io.ottla.broker.partition.FetchPosition;
 import io.ottla.broker.partition.GuardOptions;
 import io.ottla.broker.partition.GuardedOutcome;
+import io.ottla.broker.partition.Isolation;
 import io.ottla.broker.partition.LocalReplica;
+import io.ottla.broker.partition.ReplicaChoice;
+import io.ottla.broker.partition.ReplicaSelector;
 import io.ottla.common.error.ErrorCode;
 import io.ottla.common.error.OttlaException;
 import io.ottla.common.id.TopicIdPartition;
@@ -31,6 +37,7 @@ import io.ottla.common.wire.replica.ReplicaStatusResponse;
 import java.time.Duration;
 import java.util.List;
 import java.util.Objects;
+import java.util.Set;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.IntStream;
@@ -164,6 +171,19 @@ class TieredReplicationTest extends SteppedBrokers {
     assertThat(Objects.requireNonNull(replica(1).core().leader()).maximalIsr()).contains(2);
     FetchRequest idle = Objects.requireNonNull(rounds(2, 1).next(nowMs));
     assertThat(send(1, idle, 0).join().header().partitions()).isEmpty();
+  }
+
+  @Test
+  void aFollowerSendsAConsumerToTheLeaderForRecordsThatHaveLeftItsDisk() {
+    upload(0, RECORDS);
+    retain(2);
+    run(SETTLE_MS);
+    DirectPartition follower = Objects.requireNonNull(broker(2).manager.direct(id));
+    FetchAttempt fetch = new FetchAttempt(2, new ReplicaSelector(ReplicaChoice.NEAREST, Set.of()));
+    fetch.add(follower, new FetchPosition("orders", 0, RECORDS, 1, -1, -1, Isolation.READ_COMMITTED));
+    assertThatThrownBy(
+        () -> fetch.add(follower, new FetchPosition("orders", 0, RECORDS - 1, 1, -1, -1, Isolation.READ_COMMITTED)))
+        .isInstanceOfSatisfying(OttlaException.class, e -> assertThat(e.code()).isEqualTo(ErrorCode.NOT_LEADER));
   }
 
   @Test
