@@ -80,7 +80,7 @@ public final class TopicTail {
     ReadPosition first = cursor.position().getFirst();
     if (!wholeTopic && !(first.from() instanceof OffsetSpec.At)) {
       throw ErrorCode.LEADER_NOT_AVAILABLE.exception("Cannot find the start offset, because the leader of " + topic
-          + "-" + first.partition() + " is unavailable. Retry the request.");
+          + "-" + first.partition() + " is unavailable or cannot reach its bucket. Retry the request.");
     }
     cursor.startUnlocatedAt(startMs);
   }
@@ -206,7 +206,8 @@ public final class TopicTail {
     Map<Integer, Long> offsets = new HashMap<>();
     try {
       // One record is enough, because the result also has the offsets of the other partitions.
-      TopicReadResult result = session.access().records().readNow(command(session, times, 1), session.memory());
+      TopicReadResult result =
+          session.access().records().readNow(command(session, times, 1), session.memory()).unlessCorrupt();
       for (ReadPosition at : result.next()) {
         if (result.lost() == null && at.from() instanceof OffsetSpec.At(long offset)) {
           offsets.put(at.partition(), offset);
@@ -214,7 +215,10 @@ public final class TopicTail {
       }
       result.records().forEach(part -> offsets.put(part.partition(), part.records().offset(0)));
     } catch (OttlaException e) {
-      // No leader is available. The next round retries.
+      if (e.code() == ErrorCode.REMOTE_OBJECT_CORRUPT) {
+        throw e;
+      }
+      // No leader is available, or the bucket is not. The next round retries.
     }
     return offsets;
   }
