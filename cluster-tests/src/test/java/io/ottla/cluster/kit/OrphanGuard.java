@@ -40,8 +40,13 @@ public final class OrphanGuard implements AutoCloseable {
     tell("+ " + pid);
   }
 
+  /** Unregisters a process. A signal to the process group may have ended the watchdog, which then kills nothing. */
   public synchronized void ended(long pid) {
-    tell("- " + pid);
+    try {
+      tell("- " + pid);
+    } catch (UncheckedIOException e) {
+      shell.destroyForcibly(); // a watchdog that still ran would later kill the next process with this id
+    }
   }
 
   private void tell(String line) {
