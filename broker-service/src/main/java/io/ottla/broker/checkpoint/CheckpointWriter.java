@@ -85,7 +85,8 @@ public final class CheckpointWriter {
       progress.completeFrom(previous == null ? CheckpointJson.object() : previous.json());
     }
     Result result = new Result(image.index(), complete, progress.problems());
-    if (newest != null && newest.name().index() > image.index()) {
+    if (newest != null && (newest.name().index() > image.index()
+        || (!awaitTransactions && isConcurrent(newest.name(), image.index(), begunMs)))) {
       return result; // Another broker has written a checkpoint that began later.
     }
     ObjectNode checkpoint = state(clusterId, image, progress);
@@ -105,6 +106,11 @@ public final class CheckpointWriter {
       }
     }
     return result;
+  }
+
+  /** A slow periodic write must not replace the offsets of a sync that another broker has completed meanwhile. */
+  private boolean isConcurrent(Name other, long index, long begunMs) {
+    return other.index() == index && other.timeMs() > begunMs && other.timeMs() <= view.recordTimeMs();
   }
 
   private ObjectNode state(String clusterId, MetadataImage image, Progress progress) {

@@ -2,6 +2,7 @@ package io.ottla.broker.checkpoint;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatCode;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.fasterxml.jackson.databind.JsonNode;
@@ -236,5 +237,19 @@ class CheckpointWriterTest {
     byte[] stored = golden.encoded("checkpoint", cluster.bucket.bytes(key));
     golden.verify();
     assertThat(CheckpointJson.encode(Objects.requireNonNull(CheckpointJson.decode(stored)))).isEqualTo(stored);
+  }
+
+  @Test
+  void aSlowWriterDoesNotReplaceTheOffsetsOfALaterSync() throws InterruptedException {
+    cluster.addQueue("jobs");
+    cluster.offsets.put("a", 1L);
+    cluster.beforeQueue = () -> {
+      cluster.beforeQueue = () -> {};
+      cluster.nowMs += 1_000;
+      cluster.offsets.put("a", 2L);
+      assertThatCode(() -> cluster.writer(2).write(true)).doesNotThrowAnyException();
+    };
+    writer.write(false);
+    assertThat(offset("a")).isEqualTo(2);
   }
 }

@@ -42,6 +42,7 @@ final class TestCluster implements StateSource {
   final Set<String> unavailable = ConcurrentHashMap.newKeySet();
   long nowMs = 1_700_000_000_000L;
   int unsettled = 1;
+  Runnable beforeQueue = () -> {};
 
   TestCluster() {
     this(MetadataLog.withBrokers(2), new MemoryBucket());
@@ -116,6 +117,7 @@ final class TestCluster implements StateSource {
 
   @Override
   public ObjectNode progress(QueueDefinition queue, long maxUnsettled) {
+    beforeQueue.run();
     if (unavailable.contains(queue.name())) {
       throw ErrorCode.LEADER_NOT_AVAILABLE.exception("no coordinator");
     }
