@@ -28,7 +28,7 @@ record CopyView(long index, long generation, RemoteLog log, @Nullable RemoteLog 
       return null;
     }
     TopicSettings settings = image.settings(image.topic(id.topicId()).orElseThrow());
-    List<String> adopted = topic.origins().stream().filter(origin -> image.remote().isAdopted(origin.clusterId()))
+    List<String> adopted = image.remote().deletable(topic.origins()).stream()
         .map(origin -> ObjectKeys.copyDirectory(origin.clusterId(),
             new TopicIdPartition(origin.topicId(), id.partition())))
         .toList();

@@ -38,7 +38,7 @@ record Tiering(long index, int leaderEpoch, long generation, RemoteLog log, long
     TopicSettings settings = image.settings(topic);
     return new Tiering(image.index(), topic.partitions().get(id.partition()).leaderEpoch(), remote.generation(),
         remote.log(id.partition()), deletion == null ? -1 : deletion.generation(),
-        remote.origins().stream().filter(origin -> mayDelete(image.remote(), origin))
+        deletable(image.remote(), remote.origins()).stream()
             .map(origin -> ObjectKeys.directory(origin.clusterId(),
                 new TopicIdPartition(origin.topicId(), id.partition())))
             .toList(),
@@ -47,9 +47,9 @@ record Tiering(long index, int leaderEpoch, long generation, RemoteLog log, long
             settings.fileDeleteDelayMs()));
   }
 
-  /** Returns whether an origin's objects may be deleted. The controller gives each origin to at most one topic. */
-  static boolean mayDelete(RemoteImage remote, RemoteOrigin origin) {
-    return remote.isAdopted(origin.clusterId()) && remote.topic(origin.topicId()) == null;
+  /** Returns the origins whose objects may be deleted. The controller gives each origin to at most one topic. */
+  static List<RemoteOrigin> deletable(RemoteImage remote, List<RemoteOrigin> origins) {
+    return remote.deletable(origins).stream().filter(origin -> remote.topic(origin.topicId()) == null).toList();
   }
 
   /** Returns false if a quorum recovery may have lost commits of this partition. */

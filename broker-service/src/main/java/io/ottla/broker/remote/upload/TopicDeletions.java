@@ -74,9 +74,8 @@ final class TopicDeletions {
     if (deleteSome(directory, deletion.generation())) {
       return true;
     }
-    for (RemoteOrigin origin : deletion.origins()) {
-      if (Tiering.mayDelete(image.remote(), origin)
-          && deleteSome(ObjectKeys.topicDirectory(origin.clusterId(), origin.topicId()), Long.MAX_VALUE)) {
+    for (RemoteOrigin origin : Tiering.deletable(image.remote(), deletion.origins())) {
+      if (deleteSome(ObjectKeys.topicDirectory(origin.clusterId(), origin.topicId()), Long.MAX_VALUE)) {
         return true;
       }
     }

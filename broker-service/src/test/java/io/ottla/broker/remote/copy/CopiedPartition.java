@@ -30,6 +30,7 @@ import java.util.Objects;
 import java.util.Random;
 import java.util.TreeMap;
 import java.util.function.Function;
+import java.util.stream.Stream;
 
 /** One cluster with a copied partition, whose steps run on the test's thread. */
 final class CopiedPartition implements Steps {
@@ -67,9 +68,9 @@ final class CopiedPartition implements Steps {
   }
 
   /** Returns a new cluster that must still download this cluster's committed copy. */
-  CopiedPartition restored() {
-    CopiedPartition target =
-        new CopiedPartition("target", bucket, List.of(new RemoteOrigin(clusterId, replicas.id().topicId())));
+  CopiedPartition restored(RemoteOrigin... between) {
+    CopiedPartition target = new CopiedPartition("target", bucket,
+        Stream.concat(Stream.of(between), Stream.of(new RemoteOrigin(clusterId, replicas.id().topicId()))).toList());
     target.replicas.change(new RemoteRecord.Download(target.replicas.id().topicId(), 0, view().log()));
     return target;
   }

@@ -17,9 +17,11 @@ import io.ottla.common.error.ErrorCode;
 import io.ottla.common.memory.HeldMemory;
 import io.ottla.common.metadata.MetadataRecord.RemoteRecord;
 import io.ottla.common.metadata.remote.RemoteLog;
+import io.ottla.common.metadata.remote.RemoteOrigin;
 import io.ottla.common.record.Compression;
 import java.util.List;
 import java.util.Map;
+import java.util.UUID;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -238,5 +240,21 @@ class CopyDownloadTest {
     assertThat(target.replicas.records(2).lastKey()).isGreaterThan(5);
     target.download();
     assertRestored(target);
+  }
+
+  @Test
+  void aDrillOfARestoredClusterKeepsTheObjectsOfTheFirstSourceUntilBothAreAdopted() {
+    source.fill("a", 20);
+    source.sync();
+    CopiedPartition drill = source.restored(new RemoteOrigin("running", new UUID(9, 9)));
+    List<String> ofSource = source.bucket.keys();
+    drill.replicas.change(new RemoteRecord.Adoption("source"));
+    drill.download();
+    drill.sync();
+    drill.sweepAfter(DELETE_DELAY_MS);
+    assertThat(source.bucket.keys()).containsAll(ofSource);
+    drill.replicas.change(new RemoteRecord.Adoption("running"));
+    drill.sweepAfter(DELETE_DELAY_MS);
+    assertThat(source.bucket.keys()).doesNotContainAnyElementsOf(ofSource);
   }
 }

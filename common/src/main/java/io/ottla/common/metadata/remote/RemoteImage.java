@@ -61,6 +61,14 @@ public final class RemoteImage {
     return adopted.contains(clusterId);
   }
 
+  /**
+   * Returns those of a topic's origins whose objects may be deleted. An origin uses the objects of the origins after
+   * it, so these are kept until it is adopted too.
+   */
+  public List<RemoteOrigin> deletable(List<RemoteOrigin> origins) {
+    return origins.stream().takeWhile(origin -> isAdopted(origin.clusterId())).toList();
+  }
+
   /** Returns the ids of the clusters from which the topics and the pending deletions were restored. */
   public SortedSet<String> sourceClusters() {
     return Stream.concat(topics.values().stream().map(RemoteTopic::origins),
