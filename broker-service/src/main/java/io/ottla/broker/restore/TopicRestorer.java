@@ -36,6 +36,9 @@ public final class TopicRestorer {
   private final AdminGateway controller;
   private final RandomSource random;
 
+  /** A partition without its manifest, because those of all partitions may not fit in the heap. */
+  private record Prepared(RemoteLog log, int leaderEpoch, RestoredLog restored) {}
+
   /** @param controller sends requests as the broker itself */
   public TopicRestorer(Manifests manifests, AdminGateway controller, RandomSource random) {
     this.manifests = manifests;
@@ -53,27 +56,27 @@ public final class TopicRestorer {
       long nextProducerId) {
     UUID id = random.nextUuid();
     long generation = image.index();
-    List<Choice> choices = forEach(source, partition -> chooser.choose(source, partition));
-    int leaderEpoch = Math.addExact(choices.stream().mapToInt(Choice::leaderEpoch).max().orElse(-1), 1);
-    List<RemoteLog> logs = forEach(source, partition -> {
-      Choice choice = choices.get(partition);
+    List<Prepared> partitions = forEach(source, partition -> {
+      Choice choice = chooser.choose(source, partition);
+      int epoch = Math.addExact(choice.leaderEpoch(), 1);
       Manifest manifest = choice.manifest();
       if (manifest.endOffset() == 0) {
-        return RemoteLog.none(generation);
+        return new Prepared(RemoteLog.none(generation), epoch, choice.log());
       }
       // A tiered log needs a manifest of its own, from which this cluster can be restored in turn.
-      return (choice.key() != null && source.kind() == RemoteTopic.Kind.COPY
+      Manifests.Stored stored = choice.key() != null && source.kind() == RemoteTopic.Kind.COPY
           ? new Manifests.Stored(choice.key(), manifest)
-          : manifests.write(ObjectKeys.directory(clusterId, new TopicIdPartition(id, partition)), leaderEpoch, 0,
-              generation, manifest, random::nextLong))
-          .toLog(generation);
+          : manifests.write(ObjectKeys.directory(clusterId, new TopicIdPartition(id, partition)), epoch, 0, generation,
+              manifest, random::nextLong);
+      return new Prepared(stored.toLog(generation), epoch, choice.log());
     });
+    int leaderEpoch = partitions.stream().mapToInt(Prepared::leaderEpoch).max().orElse(0);
     if (image.nextProducerId() < nextProducerId + PRODUCER_ID_MARGIN) {
       controller.administer(new RaiseProducerIdRequest(nextProducerId + PRODUCER_ID_MARGIN));
     }
     controller.administer(new RestoreTopicRequest(topic.withId(id, image.index()), leaderEpoch, source.kind(),
-        generation, source.origins(), logs));
-    return choices.stream().map(Choice::log).toList();
+        generation, source.origins(), partitions.stream().map(Prepared::log).toList()));
+    return partitions.stream().map(Prepared::restored).toList();
   }
 
   /** Returns the restored logs of a topic that an earlier request has created. Rejects any other topic. */
@@ -83,7 +86,7 @@ public final class TopicRestorer {
       throw ErrorCode.TOPIC_EXISTS.exception("Topic " + topic.name() + " already exists, and was not restored from "
           + "this topic of cluster " + source.origin().clusterId() + ".");
     }
-    boolean adopted = source.origins().stream().anyMatch(origin -> image.remote().isAdopted(origin.clusterId()));
+    boolean adopted = !image.remote().deletable(source.origins()).isEmpty();
     return forEach(source, partition -> remote.kind() == RemoteTopic.Kind.TIERED
         ? chooser.restoredPart(remote.log(partition), clusterId, source.logs().get(partition))
         : describeCopy(source, partition, adopted));

@@ -193,4 +193,14 @@ class TopicRestorerTest {
     // After the adoption, this cluster has deleted the source's copy itself.
     assertThat(restorer.describeCopy(copied, 0, true)).isEqualTo(new RestoredLog(0, 20, 0, null, null));
   }
+
+  @Test
+  void theLeaderEpochIsAboveThoseOfAllPartitions() {
+    upload(1);
+    upload(ObjectKeys.directory("lost", new TopicIdPartition(SOURCE.topicId(), 1)), Manifest.empty(0), 2, 8, GENERATION);
+    SourceTopic.Log log = new SourceTopic.Log(GENERATION, 0, 0);
+    RestoreTopicRequest request = create(new SourceTopic(Kind.TIERED, List.of(SOURCE), List.of(log, log, log)));
+    assertThat(request.leaderEpoch()).isEqualTo(9);
+    assertThat(request.logs()).extracting(RemoteLog::endOffset).containsExactly(10L, 20L, 0L);
+  }
 }
