@@ -197,7 +197,8 @@ class TopicRestorerTest {
   @Test
   void theLeaderEpochIsAboveThoseOfAllPartitions() {
     upload(1);
-    upload(ObjectKeys.directory("lost", new TopicIdPartition(SOURCE.topicId(), 1)), Manifest.empty(0), 2, 8, GENERATION);
+    upload(ObjectKeys.directory("lost", new TopicIdPartition(SOURCE.topicId(), 1)), Manifest.empty(0), 2, 8,
+        GENERATION);
     SourceTopic.Log log = new SourceTopic.Log(GENERATION, 0, 0);
     RestoreTopicRequest request = create(new SourceTopic(Kind.TIERED, List.of(SOURCE), List.of(log, log, log)));
     assertThat(request.leaderEpoch()).isEqualTo(9);

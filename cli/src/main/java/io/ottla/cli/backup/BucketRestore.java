@@ -65,7 +65,8 @@ final class BucketRestore implements QueueTopics {
     queues().forEach(this::reportLowered);
     console.print("would restore " + unfinished.size() + " topics, " + StoredQueue.count(queues())
         + "; nothing was changed");
-    return finish(unfinished);
+    reportMissingRecords(unfinished);
+    return finish();
   }
 
   /** Restores the selected topics and everything that belongs to them, and returns the command's exit code. */
@@ -80,7 +81,7 @@ final class BucketRestore implements QueueTopics {
     console.print("restored " + unfinished.size() + " topics");
     createQueues();
     state.restoreAfterTopics();
-    return finish(unfinished);
+    return finish();
   }
 
   /** Restores only the missing queues, subscriptions and settings of groups, and returns the command's exit code. */
@@ -163,6 +164,8 @@ final class BucketRestore implements QueueTopics {
     try {
       unfinished.replaceAll((_, topic) -> restoreTopic(topic));
       topics.putAll(unfinished);
+      // A later run does not report the topics that this run completes before an interruption.
+      reportMissingRecords(unfinished);
       StoredGroups groups = new StoredGroups(checkpoint.path("groups"));
       groups.omitExisting(client, unfinished.keySet(), console::printErr);
       groups.reportLowered(unfinished, console::printErr);
@@ -216,8 +219,7 @@ final class BucketRestore implements QueueTopics {
     }
   }
 
-  /** Reports everything that the bucket does not have, and returns the exit code. */
-  private int finish(Map<String, BucketTopic> restored) {
+  private void reportMissingRecords(Map<String, BucketTopic> restored) {
     List<String> empty = new ArrayList<>();
     for (BucketTopic topic : restored.values()) {
       topic.losses().forEach(this::warn);
@@ -230,6 +232,9 @@ final class BucketRestore implements QueueTopics {
           + String.join(", ", empty) + "; to load them from a directory, delete them and run `ottla restore DIRECTORY "
           + "--topic TOPIC`");
     }
+  }
+
+  private int finish() {
     if (options.withUsers() && options.only().isEmpty()) {
       reportOmittedUsers();
     }

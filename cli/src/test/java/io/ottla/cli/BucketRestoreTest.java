@@ -1,0 +1,78 @@
+package io.ottla.cli;
+
+import static com.github.tomakehurst.wiremock.client.WireMock.jsonResponse;
+import static com.github.tomakehurst.wiremock.client.WireMock.matchingJsonPath;
+import static com.github.tomakehurst.wiremock.client.WireMock.noContent;
+import static com.github.tomakehurst.wiremock.client.WireMock.okJson;
+import static com.github.tomakehurst.wiremock.client.WireMock.post;
+import static com.github.tomakehurst.wiremock.client.WireMock.put;
+import static com.github.tomakehurst.wiremock.client.WireMock.putRequestedFor;
+import static com.github.tomakehurst.wiremock.client.WireMock.urlPathEqualTo;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import com.github.tomakehurst.wiremock.http.RequestMethod;
+import io.ottla.cli.Cli.Outcome;
+import io.ottla.cli.terminal.ExitCode;
+import java.nio.file.Path;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.RegisterExtension;
+import org.junit.jupiter.api.io.TempDir;
+
+/** Restores a topic of which the bucket has lost the records from offset 10. */
+class BucketRestoreTest {
+  private static final String C = StubbedServer.CLUSTER;
+  private static final String OFFSETS = C + "/consumer-groups/g/offsets";
+
+  @RegisterExtension
+  private static final StubbedServer SERVER = new StubbedServer();
+  @TempDir
+  private Path home;
+
+  @BeforeEach
+  void bucketAndBroker() {
+    SERVER.answer("/storage/clusters", """
+        {"url":"s3://logs","cluster_id":"c1","clusters":[{"cluster_id":"c0"}]}""");
+    SERVER.answer("/storage/clusters/c0/checkpoint", """
+        {"checkpoint":{"format":2,"cluster_id":"c0","configs":{},
+         "groups":[{"group":"g","offsets":[{"topic":"t","partition":0,"offset":15}]}],
+         "topics":[{"name":"t","id":"x","partitions":1,"replication_factor":1,"configs":{},
+          "remote":{"kind":"TIERED","origins":[],"logs":[{"generation":1,"start_offset":0,"end_offset":20}]}}]}}""");
+    SERVER.stubFor(post("/storage/restored-topics").willReturn(okJson("""
+        {"partitions":[{"partition_id":0,"start_offset":0,"end_offset":10,"loss":"objects are missing"}]}""")));
+    Stream.of("/topics", "/topics/t/configs", "/consumer-groups")
+        .forEach(list -> SERVER.answer(C + list, "{\"data\":[]}"));
+    SERVER.stubFor(post(C + "/topics/t/configs:alter").willReturn(okJson("{}")));
+    SERVER.stubFor(put(OFFSETS).willReturn(noContent()));
+  }
+
+  private Outcome restore(String options) {
+    return SERVER.run(new Cli(home), ("restore s3://logs " + options).split(" "));
+  }
+
+  @Test
+  void anOffsetBeyondTheRestoredEndIsLoweredAndTheLossIsReported() {
+    Outcome outcome = restore("");
+    assertThat(outcome.exitCode()).as(outcome.err()).isEqualTo(ExitCode.PARTLY_DONE);
+    assertThat(outcome.err()).contains("lowered from 15").containsOnlyOnce("t-0: objects are missing");
+    SERVER.verify(
+        putRequestedFor(urlPathEqualTo(OFFSETS)).withRequestBody(matchingJsonPath("$.offsets[?(@.offset == 10)]")));
+  }
+
+  @Test
+  void aRunThatFailsLaterHasReportedTheLoss() {
+    SERVER.stubFor(put(OFFSETS).willReturn(jsonResponse("{\"error_code\":40301,\"message\":\"denied\"}", 403)));
+    assertThat(restore("").err()).contains("t-0: objects are missing", "the restore is incomplete");
+  }
+
+  @Test
+  void aDryRunReportsTheLossAndOnlyValidates() {
+    Outcome outcome = restore("--dry-run");
+    assertThat(outcome.exitCode()).as(outcome.err()).isEqualTo(ExitCode.PARTLY_DONE);
+    assertThat(outcome.err()).contains("lowered from 15", "t-0: objects are missing");
+    assertThat(SERVER.getAllServeEvents())
+        .filteredOn(event -> !event.getRequest().getMethod().equals(RequestMethod.GET))
+        .singleElement().matches(event -> event.getRequest().getBodyAsString().contains("\"validate_only\":true"));
+  }
+}
