@@ -60,6 +60,8 @@ public final class LocalReplica {
    */
   private volatile int newestLeaderEpoch = NO_EPOCH;
   private volatile int deferredLeaderEpoch = NO_EPOCH;
+  /** See {@link #fenceForAdoption}. Guarded by the lock. */
+  private int adoptingEpoch = NO_EPOCH;
   /** Whether the last fetch response was rejected because the disk is full. Guarded by the lock. */
   private boolean diskFull;
   /** Whether the last metadata update failed, so that the role may be wrong. Guarded by the lock. */
@@ -435,7 +437,22 @@ public final class LocalReplica {
       LeaderReplica leader = currentLeader();
       return leader == null ? null
           : new LeaderOffsets(leader.leaderEpoch(), log.logStartOffset(), core.highWatermark(),
-              readableEnd(Isolation.READ_COMMITTED));
+              readableEnd(Isolation.READ_COMMITTED), leader.highestFollowerStart());
+    });
+  }
+
+  /**
+   * Rejects clients until the remote log is verified or the leader epoch ends, so that the log can be reset to the end
+   * of an adopted manifest. Returns false if the log has changed since the caller compared it with the manifest.
+   */
+  public boolean fenceForAdoption(int leaderEpoch, long logEndOffset) {
+    return lock.call(() -> {
+      LeaderReplica leader = currentLeader();
+      boolean unchanged = leader != null && leader.leaderEpoch() == leaderEpoch && log.logEndOffset() == logEndOffset;
+      if (unchanged) {
+        adoptingEpoch = leaderEpoch;
+      }
+      return unchanged;
     });
   }
 
@@ -558,6 +575,10 @@ public final class LocalReplica {
     if (leader == null) {
       throw new OttlaException(ErrorCode.NOT_LEADER,
           "broker " + context.session().brokerId() + " does not lead " + id);
+    }
+    if (leader.leaderEpoch() == adoptingEpoch && !leader.view().remoteVerified()) {
+      throw ErrorCode.LEADER_NOT_AVAILABLE.exception("The leader of " + topic + "-" + id.partition()
+          + " is adopting records from the bucket after a quorum recovery. Retry the request.");
     }
     if (isDownloading()) {
       throw ErrorCode.LEADER_NOT_AVAILABLE.exception("The leader of " + topic + "-" + id.partition()

@@ -96,6 +96,11 @@ public non-sealed class LeaderReplica implements ReplicaRole {
     return lowest;
   }
 
+  /** Returns the highest local start that a follower has reported in this leader epoch, or 0. */
+  public long highestFollowerStart() {
+    return followers.values().stream().mapToLong(FollowerProgress::logStartOffset).max().orElse(0);
+  }
+
   /** Returns the log start offset that the followers must adopt. See {@link PartitionView#sharedStart}. */
   public long sharedStart() {
     return view.sharedStart(context.log().logStartOffset());

@@ -21,6 +21,7 @@ import io.ottla.common.error.ErrorCode;
 import io.ottla.common.error.OttlaException;
 import io.ottla.common.id.TopicIdPartition;
 import io.ottla.common.metadata.ConfigResource;
+import io.ottla.common.metadata.MetadataRecord.PartitionChange;
 import io.ottla.common.metadata.MetadataRecord.RemoteRecord;
 import io.ottla.common.metadata.remote.RemoteLog;
 import io.ottla.common.metadata.remote.RemoteTopic;
@@ -30,8 +31,8 @@ import io.ottla.common.record.BatchBuilder;
 import io.ottla.common.record.TransactionMarker;
 import io.ottla.common.record.WriteGuard;
 import io.ottla.common.wire.admin.CommitRemoteLogsRequest;
-import io.ottla.common.wire.admin.CommitRemoteLogsResponse;
 import io.ottla.common.wire.admin.CommitRemoteLogsResponse.Result;
+import io.ottla.common.wire.admin.CommitRemoteLogsResponse;
 import io.ottla.common.wire.replica.FetchRequest;
 import io.ottla.common.wire.replica.ReplicaStatusResponse;
 import java.time.Duration;
@@ -344,5 +345,25 @@ class TieredReplicationTest extends SteppedBrokers {
     assertThat(List.of(1, 3)).allMatch(broker -> local(broker).logStartOffset() == 0);
     assertThatThrownBy(() -> deleteRecords(5)).isInstanceOfSatisfying(OttlaException.class,
         e -> assertThat(e.code()).isEqualTo(ErrorCode.REMOTE_STORAGE_UNAVAILABLE));
+  }
+
+  @Test
+  void theReplicasContinueAtTheEndOfAnAdoptedLogAndAcceptNoRecordBefore() {
+    upload(0, 10);
+    long generation = log.end();
+    log.add(new RemoteRecord.Topic(id.topicId(), RemoteTopic.Kind.TIERED, generation, remote().generation(), List.of()));
+    publish();
+    assertThat(replica(1).fenceForAdoption(0, RECORDS - 1)).as("the log has grown").isFalse();
+    assertThat(replica(1).fenceForAdoption(0, RECORDS)).isTrue();
+    write(RECORDS);
+    assertThat(local(1).logEndOffset()).isEqualTo(RECORDS);
+
+    log.add(new RemoteRecord.Log(id.topicId(), 0, new RemoteLog(generation, "adopted", 0, 30, 0, 1)),
+        new PartitionChange(id.topicId(), 0, null, null, null, null, null, null, 1, null, null));
+    publish();
+    CompletableFuture<AppendOutcome> appended = append(id.topicId(), 0);
+    run(SETTLE_MS);
+    assertThat(appended).isCompletedWithValue(new AppendOutcome.Ok(30, 1, 0));
+    assertThat(end(2, id.topicId())).isEqualTo(31);
   }
 }

@@ -3,17 +3,18 @@ package io.ottla.controller.control;
 import io.ottla.common.error.ErrorCode;
 import io.ottla.common.error.OttlaException;
 import io.ottla.common.metadata.MetadataImage;
-import io.ottla.common.metadata.MetadataRecord;
+import io.ottla.common.metadata.MetadataRecord.PartitionChange;
 import io.ottla.common.metadata.MetadataRecord.RemoteRecord;
+import io.ottla.common.metadata.MetadataRecord;
 import io.ottla.common.metadata.PartitionState;
 import io.ottla.common.metadata.remote.BucketIdentity;
 import io.ottla.common.metadata.remote.RemoteImage;
 import io.ottla.common.metadata.remote.RemoteLog;
 import io.ottla.common.metadata.remote.RemoteTopic;
-import io.ottla.common.wire.admin.CommitRemoteLogsRequest;
 import io.ottla.common.wire.admin.CommitRemoteLogsRequest.Commit;
-import io.ottla.common.wire.admin.CommitRemoteLogsResponse;
+import io.ottla.common.wire.admin.CommitRemoteLogsRequest;
 import io.ottla.common.wire.admin.CommitRemoteLogsResponse.Result;
+import io.ottla.common.wire.admin.CommitRemoteLogsResponse;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
@@ -78,7 +79,15 @@ final class RemoteLogControl {
       throw outdated("The commit has generation " + generation + ", but the topic has " + topic.generation() + ".");
     }
     switch (commit.type()) {
-      case MANIFEST -> replace(commit, old, withManifest(topic, old, commit));
+      case MANIFEST -> {
+        replace(commit, old, withManifest(topic, old, commit));
+        if (topic.kind() == RemoteTopic.Kind.TIERED && !topic.isVerified(commit.partition())
+            && !commit.log().isEmpty()) {
+          // The adopted log may reach beyond the leader's. A replica compares the two when its leader epoch starts.
+          records.add(new PartitionChange(commit.topicId(), commit.partition(), null, null, null, null, null, null,
+              brokerId, null, null));
+        }
+      }
       case START -> {
         if (topic.kind() != RemoteTopic.Kind.TIERED) {
           throw outdated("The topic is not tiered.");

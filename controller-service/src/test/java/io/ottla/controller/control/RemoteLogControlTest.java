@@ -14,8 +14,8 @@ import io.ottla.common.metadata.MetadataDelta;
 import io.ottla.common.metadata.MetadataImage;
 import io.ottla.common.metadata.MetadataRecord;
 import io.ottla.common.metadata.remote.RemoteLog;
-import io.ottla.common.wire.admin.CommitRemoteLogsRequest;
 import io.ottla.common.wire.admin.CommitRemoteLogsRequest.Commit;
+import io.ottla.common.wire.admin.CommitRemoteLogsRequest;
 import io.ottla.common.wire.admin.CreateTopicRequest;
 import java.io.IOException;
 import java.util.List;
@@ -23,6 +23,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.UUID;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
 class RemoteLogControlTest {
@@ -130,7 +131,10 @@ class RemoteLogControlTest {
         null, Map.of("remote.storage.enable", "true"), false)).topicId());
     RemoteLog log = on.log(wide, "\u0001".repeat(RemoteLog.MAX_KEY_LENGTH), 0, 1);
     assertThat(EntrySize.of(IntStream.range(0, CommitRemoteLogsRequest.MAX_COMMITS)
-        .<MetadataRecord>mapToObj(partition -> new MetadataRecord.RemoteRecord.Log(wide, partition, log)).toList())
+        .boxed().<MetadataRecord>flatMap(partition -> Stream.of(
+            new MetadataRecord.RemoteRecord.Log(wide, partition, log),
+            new MetadataRecord.PartitionChange(wide, partition, null, null, null, null, null, null, 1, null, null)))
+        .toList())
         .fits()).isTrue();
   }
 
@@ -149,7 +153,10 @@ class RemoteLogControlTest {
         LeaderRecoveryState.RECOVERED, null)));
     raiseStart(4);
     assertThat(on.remote(id).isVerified(0)).isFalse();
+    int epoch = on.cluster.partition(id, 0).leaderEpoch();
     assertThat(on.upload(id, "a", "older", 0, 8)).isEqualTo("ok");
+    assertThat(on.cluster.partition(id, 0).leaderEpoch()).as("an adoption starts an epoch").isEqualTo(epoch + 1);
+    assertThat(on.cluster.partition(id, 0).leader()).isOne();
     assertThat(committed()).isEqualTo(on.log(id, "older", 4, 8));
     assertThat(on.remote(id).isVerified(0)).isTrue();
 

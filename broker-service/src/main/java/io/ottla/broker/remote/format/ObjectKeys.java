@@ -20,7 +20,8 @@ public final class ObjectKeys {
       + "/([0-9a-f]{8}(?:-[0-9a-f]{4}){3}-[0-9a-f]{12})/(\\d{1,9})/(copy/)?([^/]+)");
   private static final String TAIL = "-(\\d{1,18})-[0-9a-f]{16}";
   private static final Pattern DATA = Pattern.compile("(00\\d{18})-(\\d{1,10})" + TAIL + "\\.(log|meta)");
-  private static final Pattern JSON = Pattern.compile("(manifest|page)-(\\d{1,10})-(\\d{1,18})" + TAIL + "\\.json");
+  private static final Pattern JSON =
+      Pattern.compile("(?:detached-)?(manifest|page)-(\\d{1,10})-(\\d{1,18})" + TAIL + "\\.json");
 
   private ObjectKeys() {
   }
@@ -62,6 +63,11 @@ public final class ObjectKeys {
   /** Returns the key of the empty object that marks a restored copy as downloaded. No other key has generation 0. */
   public static String downloadMarker(String copyDirectory) {
     return page(copyDirectory, 0, 0, 0, 0);
+  }
+
+  /** Returns the prefix that replaces the directory in the keys of manifests whose objects are no part of the log. */
+  public static String detached(String directory) {
+    return directory + "detached-";
   }
 
   public static String log(String directory, long baseOffset, int leaderEpoch, long generation, long random) {

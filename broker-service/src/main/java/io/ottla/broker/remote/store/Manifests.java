@@ -1,12 +1,12 @@
 package io.ottla.broker.remote.store;
 
 import io.ottla.broker.remote.bucket.Bucket;
-import io.ottla.broker.remote.bucket.BucketException;
 import io.ottla.broker.remote.bucket.BucketException.Reason;
+import io.ottla.broker.remote.bucket.BucketException;
 import io.ottla.broker.remote.bucket.Content;
 import io.ottla.broker.remote.format.Manifest;
-import io.ottla.broker.remote.format.ObjectKeys;
 import io.ottla.broker.remote.format.ObjectKeys.Name;
+import io.ottla.broker.remote.format.ObjectKeys;
 import io.ottla.broker.remote.format.ObjectMeta;
 import io.ottla.broker.remote.format.Page;
 import io.ottla.broker.remote.format.PageEntry;
@@ -24,6 +24,8 @@ import java.util.function.LongSupplier;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * Reads and writes manifests and their pages, through an LRU cache of bounded size. The objects are immutable, so the
@@ -31,6 +33,7 @@ import org.jspecify.annotations.Nullable;
  */
 public final class Manifests {
   public static final int PAGE_OBJECTS = 1_000;
+  private static final Logger LOG = LoggerFactory.getLogger(Manifests.class);
   private static final int MAX_OBJECT_BYTES = 32 * 1024 * 1024;
   /** The heap of a parsed manifest, relative to its JSON. */
   private static final int HEAP_PER_BYTE = 2;
@@ -145,6 +148,9 @@ public final class Manifests {
           try {
             Manifest manifest = load(name.key()).startingAt(startOffset, this::page);
             verify(manifest);
+            if (firstProblem != null) {
+              LOG.warn("event=remote_manifest_skipped chosen={} reason=\"{}\"", name.key(), firstProblem);
+            }
             return new Stored(name.key(), manifest);
           } catch (BucketException e) {
             if (!isLost(e)) {

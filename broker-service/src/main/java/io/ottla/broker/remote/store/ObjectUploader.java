@@ -5,11 +5,18 @@ import io.ottla.broker.log.LogSlice;
 import io.ottla.broker.log.PartitionLog;
 import io.ottla.broker.log.SliceGoneException;
 import io.ottla.broker.remote.bucket.Bucket;
+import io.ottla.broker.remote.bucket.BucketException.Reason;
+import io.ottla.broker.remote.bucket.BucketException;
 import io.ottla.broker.remote.bucket.Content;
 import io.ottla.broker.remote.bucket.RateLimit;
-import io.ottla.broker.remote.format.ObjectMetaBuilder;
+import io.ottla.broker.remote.format.ObjectMeta;
 import io.ottla.broker.remote.format.ObjectMetaBuilder.Built;
+import io.ottla.broker.remote.format.ObjectMetaBuilder;
+import io.ottla.broker.remote.format.RemoteObject;
 import io.ottla.common.record.AbortedTransaction;
+import io.ottla.common.record.BatchFormat;
+import io.ottla.common.record.BatchValidator;
+import java.io.IOException;
 import java.io.InputStream;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
@@ -29,6 +36,8 @@ public final class ObjectUploader {
   private static final int SLICE_BYTES = 448 * 1024;
   /** An object ends early at this number of aborted transactions, which bounds the size of its {@code .meta}. */
   private static final int MAX_ABORTED = 50_000;
+  /** A batch starts with its base offset and its length. */
+  private static final int LENGTH_PREFIX_BYTES = Long.BYTES + Integer.BYTES;
 
   private final Bucket bucket;
   private final RateLimit limit;
@@ -79,6 +88,60 @@ public final class ObjectUploader {
     }
     bucket.put(built.object().metaKey(), Content.of(built.meta().encode()));
     return built;
+  }
+
+  /**
+   * Stores the batches of an object from the one that contains {@code from}, as far as they end at or before
+   * {@code upTo}, as a new object. Returns null if there is no such batch.
+   */
+  public @Nullable Built copyPrefix(RemoteObject source, ObjectMeta meta, long from, long upTo, String key) {
+    ObjectMetaBuilder builder = new ObjectMetaBuilder(from, chunkBytes);
+    long skipped = 0;
+    try (InputStream in = bucket.get(source.key(), 0, source.size())) {
+      while (skipped + builder.size() < source.size()) {
+        ByteBuffer batch = readBatch(in, source);
+        if (BatchFormat.lastOffset(batch, 0) >= upTo) {
+          break;
+        } else if (BatchFormat.lastOffset(batch, 0) < from) {
+          skipped += batch.remaining();
+        } else {
+          builder.add(batch);
+        }
+      }
+    } catch (IOException e) {
+      throw new BucketException(Reason.UNAVAILABLE, "Cannot read " + source.key() + ": " + e.getMessage(), e);
+    }
+    if (builder.size() == 0) {
+      return null;
+    }
+    Built built = builder.build(key, meta.aborted(from, builder.endOffset()));
+    long position = skipped;
+    bucket.put(key, limit.limit(new Content() {
+      @Override
+      public long length() {
+        return built.object().size();
+      }
+
+      @Override
+      public InputStream open() {
+        return bucket.get(source.key(), position, length());
+      }
+    }));
+    bucket.put(built.object().metaKey(), Content.of(built.meta().encode()));
+    return built;
+  }
+
+  private static ByteBuffer readBatch(InputStream in, RemoteObject source) throws IOException {
+    byte[] prefix = in.readNBytes(LENGTH_PREFIX_BYTES);
+    int size = prefix.length < LENGTH_PREFIX_BYTES ? 0 : BatchFormat.sizeInBytes(ByteBuffer.wrap(prefix), 0);
+    if (size > prefix.length && size <= source.size()) {
+      byte[] rest = in.readNBytes(size - prefix.length);
+      ByteBuffer batch = ByteBuffer.allocate(prefix.length + rest.length).put(prefix).put(rest).flip();
+      if (BatchValidator.problem(batch, 0, batch.limit()) == null) {
+        return batch;
+      }
+    }
+    throw new BucketException(Reason.CORRUPT, "The object " + source.key() + " has a corrupt batch.");
   }
 
   /** The content of a {@code .log} object. The builder describes the stream that was opened last. */

@@ -3,8 +3,12 @@ package io.ottla.broker.remote.upload;
 import io.ottla.broker.log.PartitionLog;
 import io.ottla.broker.remote.bucket.BucketException;
 import io.ottla.broker.remote.format.Manifest;
+import io.ottla.broker.remote.format.ObjectKeys;
+import io.ottla.broker.remote.format.ObjectMetaBuilder.Built;
+import io.ottla.broker.remote.format.RemoteObject;
 import io.ottla.broker.remote.store.Manifests;
 import io.ottla.common.metadata.remote.RemoteLog;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -15,15 +19,72 @@ import org.slf4j.LoggerFactory;
 final class Adoption {
   private static final Logger LOG = LoggerFactory.getLogger(Adoption.class);
 
-  private Adoption() {
+  /**
+   * The remote log that the leader must commit.
+   *
+   * @param resetFrom the log end offset if the commit makes the leader reset its log, which must not grow until then;
+   *     otherwise -1
+   */
+  record Result(Manifest manifest, long resetFrom) {}
+
+  private final String directory;
+  private final UploadContext context;
+  private final Cluster cluster;
+  private final DetachedObjects detached;
+
+  Adoption(String directory, UploadContext context, Cluster cluster, DetachedObjects detached) {
+    this.directory = directory;
+    this.context = context;
+    this.cluster = cluster;
+    this.detached = detached;
   }
 
-  /** Returns the newest complete manifest, without the objects that contradict the leader's log. */
-  static Manifest find(Manifests manifests, String directory, Leader leader, Tiering tiering) {
+  /** Returns the newest complete manifest, and detaches its objects that contradict the leader's newer records. */
+  Result adopt(Leader leader, Tiering tiering) {
+    RemoteLog remote = tiering.log();
+    Manifests.Stored newest = findNewest(tiering);
+    if (newest == null) {
+      return new Result(Manifest.empty(remote.startOffset()), -1);
+    }
+    Manifest found = newest.manifest().startingAt(remote.startOffset(), context.manifests()::page);
+    PartitionLog log = leader.log();
+    long start = log.logStartOffset();
+    long end = log.logEndOffset();
+    long agreed = UploadRules.agreedEnd(found, start, end, log.epochs(), log::epochOf);
+    LOG.info("event=remote_manifest_adopted manifest={} start={} end={} agreedEnd={}", newest.key(),
+        found.startOffset(), found.endOffset(), agreed);
+    if (UploadRules.supersedesLog(found, agreed, end > start ? log.epochOf(end - 1) : -1)) {
+      return new Result(found, end);
+    }
+    if (remote.generation() == 0 && found.endOffset() < start) {
+      detached.add(tiering, found, found.startOffset(), "later records were deleted while the topic was not tiered");
+      return new Result(Manifest.empty(start), -1);
+    }
+    Manifest kept = agreed < found.startOffset() ? Manifest.empty(remote.startOffset())
+        : withPrefixOfNextObject(found.endingAtOrBefore(agreed, context.manifests()::page), found, agreed, leader,
+            tiering);
+    if (agreed < found.endOffset()) {
+      detached.add(tiering, found, agreed, "the leader has newer records at the same offsets");
+    }
+    return new Result(kept, -1);
+  }
+
+  /** Closes the gap between the kept objects and the local log with the first records of the object that is dropped. */
+  private Manifest withPrefixOfNextObject(Manifest kept, Manifest found, long agreed, Leader leader, Tiering tiering) {
+    RemoteObject next = context.manifests().objectAt(found, kept.endOffset());
+    if (next == null || kept.endOffset() >= leader.log().logStartOffset()) {
+      return kept;
+    }
+    Built prefix = context.uploader().copyPrefix(next, context.manifests().meta(next), kept.endOffset(), agreed,
+        ObjectKeys.log(directory, kept.endOffset(), leader.epoch(), tiering.generation(), cluster.random()));
+    return prefix == null ? kept : kept.with(prefix.object(), prefix.meta().epochs());
+  }
+
+  private Manifests.@Nullable Stored findNewest(Tiering tiering) {
     RemoteLog remote = tiering.log();
     Manifests.Stored newest;
     try {
-      newest = manifests.findNewest(directory,
+      newest = context.manifests().findNewest(directory,
           name -> name.generation() > tiering.deletedGeneration() && name.generation() <= tiering.generation());
     } catch (BucketException e) {
       if (e.reason() != BucketException.Reason.CORRUPT || !remote.isEmpty()) {
@@ -32,25 +93,10 @@ final class Adoption {
       LOG.warn("event=remote_manifests_incomplete directory={} reason=\"{}\"", directory, e.getMessage());
       newest = null;
     }
-    if (newest == null) {
-      if (!remote.isEmpty()) {
-        throw new BucketException(BucketException.Reason.MISSING, "The bucket has no manifest in " + directory
-            + ". Check remote.storage.url. If the objects are lost, delete the records below offset "
-            + remote.endOffset() + ".");
-      }
-      return Manifest.empty(remote.startOffset());
+    if (newest == null && !remote.isEmpty()) {
+      throw new BucketException(BucketException.Reason.MISSING, "The bucket has no manifest in " + directory
+          + ". Check remote.storage.url, or restore the objects. If they are lost, disable tiering for the topic.");
     }
-    Manifest found = newest.manifest().startingAt(remote.startOffset(), manifests::page);
-    PartitionLog log = leader.log();
-    long agreed = UploadRules.agreedEnd(found, log.logStartOffset(), log.logEndOffset(), log.epochs(), log::epochOf);
-    Manifest kept = agreed < found.startOffset() ? Manifest.empty(remote.startOffset())
-        : found.endingAtOrBefore(agreed, manifests::page);
-    if (remote.generation() == 0 && found.endOffset() < log.logStartOffset()) {
-      // The recovery has lost the enabling, and later records were deleted while the topic was not tiered.
-      return Manifest.empty(log.logStartOffset());
-    }
-    LOG.info("event=remote_manifest_adopted manifest={} start={} end={} droppedUpTo={}", newest.key(),
-        kept.startOffset(), kept.endOffset(), found.endOffset());
-    return kept;
+    return newest;
   }
 }

@@ -11,7 +11,6 @@ import io.ottla.broker.remote.format.RemoteObject;
 import io.ottla.broker.remote.status.RemoteStatus.Counter;
 import io.ottla.broker.remote.store.Manifests;
 import io.ottla.common.id.TopicIdPartition;
-import io.ottla.common.metadata.remote.RemoteLog;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Deque;
@@ -107,9 +106,10 @@ final class Garbage {
    *
    * @return false if orphans remain for another sweep
    */
-  boolean sweep(Tiering tiering) {
+  boolean sweep(Tiering tiering, List<String> detachedManifests) {
     long oldMs = cluster.earliestMs() - ORPHAN_AGE_MS;
-    Predicate<Name> committed = committedKeys(tiering.log());
+    Predicate<Name> needed =
+        detachedManifests.stream().map(this::keysOf).reduce(keysOf(tiering.log().manifest()), Predicate::or);
     List<String> orphans = new ArrayList<>();
     List<String> directories = new ArrayList<>(tiering.adoptedDirectories());
     directories.addFirst(directory);
@@ -118,7 +118,7 @@ final class Garbage {
         Name name = ObjectKeys.parse(entry.key());
         boolean dead = name != null && entry.modifiedMs() < oldMs && (!listed.equals(directory)
             || (name.generation() <= tiering.generation() && name.leaderEpoch() <= tiering.leaderEpoch()));
-        if (name != null && dead && !committed.test(name) && orphans.add(name.key())
+        if (name != null && dead && !needed.test(name) && orphans.add(name.key())
             && orphans.size() == MAX_SWEPT_KEYS) {
           addOrphans(orphans, tiering.settings().deleteDelayMs());
           return false;
@@ -132,13 +132,13 @@ final class Garbage {
     return true;
   }
 
-  private Predicate<Name> committedKeys(RemoteLog log) {
-    if (log.manifest() == null) {
+  private Predicate<Name> keysOf(@Nullable String manifestKey) {
+    if (manifestKey == null) {
       return _ -> false;
     }
-    Manifest manifest = context.manifests().load(log.manifest());
+    Manifest manifest = context.manifests().load(manifestKey);
     return name -> switch (name.type()) {
-      case MANIFEST -> name.key().equals(log.manifest());
+      case MANIFEST -> name.key().equals(manifestKey);
       case PAGE -> manifest.pages().stream().map(Extent::key).anyMatch(name.key()::equals);
       case LOG, META -> {
         RemoteObject object = context.manifests().objectAt(manifest, name.number());
@@ -224,7 +224,7 @@ final class Garbage {
         return false;
       }
       Tiering tiering = cluster.tiering(id);
-      Predicate<Name> committed = tiering == null ? _ -> false : committedKeys(tiering.log());
+      Predicate<Name> committed = tiering == null ? _ -> false : keysOf(tiering.log().manifest());
       for (int i = 0; i < DELETIONS_PER_STEP && !keys.isEmpty(); i++) {
         Name name = ObjectKeys.parse(keys.getLast());
         if (name != null && !committed.test(name) && delete(name.key(), tiering)) {

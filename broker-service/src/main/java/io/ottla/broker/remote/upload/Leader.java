@@ -4,7 +4,12 @@ import io.ottla.broker.log.PartitionLog;
 import io.ottla.broker.partition.LeaderOffsets;
 
 /** A leader's log, and its offsets at one moment. */
-record Leader(PartitionLog log, LeaderOffsets offsets) {
+record Leader(PartitionLog log, LeaderOffsets offsets, Fence fence) {
+  /** See {@link io.ottla.broker.partition.LocalReplica#fenceForAdoption}. */
+  interface Fence {
+    boolean stopAppends(int leaderEpoch, long logEndOffset);
+  }
+
   int epoch() {
     return offsets.leaderEpoch();
   }

@@ -48,6 +48,8 @@ final class PartitionUploader {
   private final Supplier<@Nullable Leader> leadership;
   private final Garbage garbage;
   private final RemoteRetention retention;
+  private final DetachedObjects detached;
+  private final Adoption adoption;
   private final UploadLag lag = new UploadLag();
   private final AtomicLong requestedEnd = new AtomicLong();
   private @Nullable Attempt pending;
@@ -66,6 +68,8 @@ final class PartitionUploader {
     this.leadership = leadership;
     this.garbage = new Garbage(id, context, cluster, garbageCapacity);
     this.retention = new RemoteRetention(id, context, cluster);
+    this.detached = new DetachedObjects(directory, context, cluster);
+    this.adoption = new Adoption(directory, context, cluster, detached);
     this.sweptDay = sweepDay();
   }
 
@@ -133,7 +137,7 @@ final class PartitionUploader {
     long day = sweepDay();
     if (day > sweptDay && pending == null && garbage.isEmpty() && cluster.allowsDeletion()) {
       Tiering tiering = tieringOf(leadership.get());
-      if (tiering != null && tiering.isVerified() && garbage.sweep(tiering)) {
+      if (tiering != null && tiering.isVerified() && garbage.sweep(tiering, detached.manifests())) {
         sweptDay = day;
       }
     }
@@ -161,7 +165,7 @@ final class PartitionUploader {
     }
     RemoteLog remote = tiering.log();
     if (!tiering.isVerified()) {
-      return writeManifest(tiering, Adoption.find(context.manifests(), directory, leader, tiering), List.of(), null);
+      return adopt(leader, tiering);
     }
     long start = cluster.allowsDeletion() ? retention.start(leader, remote) : remote.startOffset();
     if (start > remote.startOffset() && cluster.allowsDeletion()) {
@@ -173,9 +177,37 @@ final class PartitionUploader {
     if (retention.hasOutdatedManifest(remote)) {
       return writeManifest(tiering, committedManifest(remote, from), List.of(), remote.manifest());
     }
+    if (from < leader.offsets().localStart()) {
+      return skipGap(leader, tiering);
+    }
     settled = remote;
     long dueEnd = dueEnd(leader, tiering, from);
     return dueEnd > from ? upload(leader, tiering, from, dueEnd) : null;
+  }
+
+  private @Nullable Attempt adopt(Leader leader, Tiering tiering) {
+    Adoption.Result adopted = adoption.adopt(leader, tiering);
+    Attempt attempt = writeManifest(tiering, adopted.manifest(), List.of(), null);
+    // The fence follows the PUT, so that an outage of the bucket does not stop the producers.
+    if (adopted.resetFrom() >= 0 && !leader.fence().stopAppends(leader.epoch(), adopted.resetFrom())) {
+      garbage.addOrphans(attempt.created(), attempt.deleteDelayMs());
+      return null;
+    }
+    return attempt;
+  }
+
+  /** Starts the log at the local start, because the records between the remote end and that offset are gone. */
+  private @Nullable Attempt skipGap(Leader leader, Tiering tiering) {
+    // The replica applies a deletion of records before the image shows it.
+    Tiering current = cluster.catchUp() ? tieringOf(leader) : null;
+    if (current == null || !current.isVerified() || !current.log().equals(tiering.log())) {
+      return null;
+    }
+    RemoteLog remote = tiering.log();
+    long localStart = leader.offsets().localStart();
+    detached.add(tiering, committedManifest(remote, localStart), remote.startOffset(), "the records from offset "
+        + remote.endOffset() + " to " + localStart + " are neither in the bucket nor on the leader's disk");
+    return writeManifest(tiering, Manifest.empty(localStart), List.of(), null);
   }
 
   private long dueEnd(Leader leader, Tiering tiering, long from) {
@@ -203,16 +235,20 @@ final class PartitionUploader {
     }
     Manifest manifest = committedManifest(tiering.log(), from);
     List<String> created = new ArrayList<>();
+    // A follower may have deleted records before the topic was tiered. As the next leader, it could not continue a
+    // remote log that ends below its local start.
+    long minEnd = Math.min(leader.offsets().followerStart(), leader.stableEnd());
+    long end = minEnd > from ? leader.stableEnd() : dueEnd;
     Attempt attempt = null;
     try {
       long bytes = 0;
-      for (int i = 0; i < MAX_OBJECTS_PER_COMMIT && bytes < MAX_BYTES_PER_COMMIT
-          && manifest.endOffset() < dueEnd; i++) {
+      for (int i = 0; manifest.endOffset() < minEnd
+          || (i < MAX_OBJECTS_PER_COMMIT && bytes < MAX_BYTES_PER_COMMIT && manifest.endOffset() < dueEnd); i++) {
         String key =
             ObjectKeys.log(directory, manifest.endOffset(), leader.epoch(), tiering.generation(), cluster.random());
         created.addAll(List.of(key, ObjectKeys.meta(key)));
         long maxBytes = tiering.settings().objectBytes();
-        Built built = context.uploader().upload(leader.log(), manifest.endOffset(), dueEnd, maxBytes, key);
+        Built built = context.uploader().upload(leader.log(), manifest.endOffset(), end, maxBytes, key);
         if (built == null) {
           created.subList(created.size() - 2, created.size()).clear();
           break;
@@ -238,11 +274,6 @@ final class PartitionUploader {
 
   private void requireContinuation(PartitionLog log, RemoteLog remote) {
     long end = remote.endOffset();
-    if (!remote.isEmpty() && log.logStartOffset() > end) {
-      throw new IllegalStateException("The records from offset " + end + " to " + log.logStartOffset()
-          + " are neither in the bucket nor on the leader's disk. To resume the uploads, delete the records below"
-          + " offset " + log.logStartOffset() + ".");
-    }
     if (!remote.isEmpty() && log.logStartOffset() < end && log.epochOf(end - 1) != remote.lastEpoch()) {
       throw new IllegalStateException("Offset " + (end - 1) + " has leader epoch " + remote.lastEpoch()
           + " in the bucket, but " + log.epochOf(end - 1) + " on the leader's disk.");

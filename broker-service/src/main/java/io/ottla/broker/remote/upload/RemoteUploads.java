@@ -206,7 +206,7 @@ public final class RemoteUploads implements RemoteTask, AutoCloseable {
     Leader leader() {
       LocalReplica current = replica;
       LeaderOffsets offsets = current.leads() && !current.dir().isHung() ? current.leaderOffsets() : null;
-      return offsets == null ? null : new Leader(current.log(), offsets);
+      return offsets == null ? null : new Leader(current.log(), offsets, current::fenceForAdoption);
     }
 
     /** Returns false if the task is no longer needed. */

@@ -68,4 +68,15 @@ final class UploadRules {
         .filter(offset -> offset < end && manifest.epochOf(offset) != localEpochOf.applyAsInt(offset)).min()
         .orElse(end);
   }
+
+  /**
+   * Returns whether the leader's log must be reset to the end of a manifest: the log lacks some of the manifest's
+   * records, and has no record of a later leader epoch.
+   *
+   * @param localLastEpoch the leader epoch of the last local record, or -1 if the local log is empty
+   */
+  static boolean supersedesLog(Manifest manifest, long agreedEnd, int localLastEpoch) {
+    return manifest.startOffset() < manifest.endOffset() && agreedEnd < manifest.endOffset()
+        && localLastEpoch <= manifest.lastEpoch();
+  }
 }

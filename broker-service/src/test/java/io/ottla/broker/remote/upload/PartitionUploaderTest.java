@@ -348,6 +348,93 @@ class PartitionUploaderTest {
     assertThat(requireNonNull(cluster.leader().uploader.prepare()).log().endOffset()).isEqualTo(8);
   }
 
+  /** Recovers the quorum with a leader whose log ends at offset 12, inside the second of two uploaded objects. */
+  private void recoverWithLaggingLeader() {
+    State copy = cluster.state();
+    upload(4);
+    upload(4);
+    cluster.recoverQuorum(copy);
+    cluster.leader().log.truncation().truncateTo(12);
+    cluster.leader().log.startEpoch(cluster.state().epoch());
+  }
+
+  private void appendNewRecord() {
+    cluster.leader().log.appender().appendAsLeader(Batches.of("new"), cluster.state().epoch(), cluster.nowMs);
+  }
+
+  @Test
+  void adoptionKeepsTheRecordsBeyondTheEndOfALeaderThatHasAppendedNothing() {
+    recoverWithLaggingLeader();
+    assertThat(requireNonNull(cluster.leader().uploader.prepare()).log().endOffset()).isEqualTo(16);
+    assertThat(cluster.leader().fenced).isTrue();
+    assertThat(cluster.detachedManifests()).isEmpty();
+  }
+
+  @Test
+  void anAppendDuringTheAdoptionIsNotOverwritten() {
+    recoverWithLaggingLeader();
+    cluster.bucket.before(request -> {
+      if (request.operation() == Operation.PUT && cluster.end() == 12) {
+        appendNewRecord();
+      }
+    });
+    assertThat(cluster.leader().uploader.prepare()).isNull();
+    assertThat(requireNonNull(cluster.leader().uploader.prepare()).log().endOffset()).isEqualTo(8);
+  }
+
+  @Test
+  void adoptionCopiesTheStartOfAContradictedObjectThatTheLeaderLacksAndTheSweepSparesTheObject() {
+    recoverWithLaggingLeader();
+    cluster.leader().log.deletion().raiseLogStart(10, 12);
+    appendNewRecord();
+    cluster.leader().receive(cluster.decide(requireNonNull(cluster.leader().uploader.prepare())));
+    assertThat(cluster.remote()).extracting(RemoteLog::startOffset, RemoteLog::endOffset).containsExactly(0L, 12L);
+    cluster.verify(cluster.inspector(), cluster.inspector().load(requireNonNull(cluster.remote().manifest())));
+
+    passSweep();
+    assertThat(cluster.remote().endOffset()).isEqualTo(13);
+    Manifest detached = cluster.inspector().load(cluster.detachedManifests().getFirst());
+    assertThat(detached).extracting(Manifest::startOffset, Manifest::endOffset).containsExactly(12L, 16L);
+    cluster.verify(cluster.inspector(), detached);
+  }
+
+  @Test
+  void theFirstCommitReachesTheLocalStartOfEveryFollower() {
+    cluster.produce(100);
+    cluster.brokers.get(1).log.deletion().raiseLogStart(190, 200);
+    cluster.leader().receive(cluster.decide(requireNonNull(cluster.leader().uploader.prepare())));
+    cluster.elect(1);
+    cluster.sync();
+    assertThat(cluster.remote()).extracting(RemoteLog::startOffset, RemoteLog::endOffset).containsExactly(0L, 200L);
+  }
+
+  @Test
+  void uploadsContinueAfterAGapAndTheEarlierObjectsStayUntilTheOperatorReleasesThem() {
+    upload(20);
+    cluster.produce(4);
+    cluster.leader().log.deletion().raiseLogStart(44, 48);
+    cluster.sync();
+    assertThat(cluster.remote()).extracting(RemoteLog::startOffset, RemoteLog::endOffset).containsExactly(44L, 48L);
+    passSweep();
+    Manifest detached = cluster.inspector().load(cluster.detachedManifests().getFirst());
+    assertThat(detached).extracting(Manifest::startOffset, Manifest::endOffset).containsExactly(0L, 40L);
+    cluster.verify(cluster.inspector(), detached);
+
+    cluster.detachedManifests().forEach(cluster.bucket::remove);
+    passSweep();
+    assertOnlyCommittedObjectsRemain();
+  }
+
+  @Test
+  void aDeletionThatTheImageLacksIsNotTakenForAGap() {
+    upload(4);
+    cluster.produce(4);
+    cluster.setRemote(cluster.remote().startingAt(12));
+    cluster.leader().log.deletion().raiseLogStart(12, 16);
+    assertThat(cluster.leader().uploader.prepare()).isNull();
+    assertThat(cluster.detachedManifests()).isEmpty();
+  }
+
   @Test
   void enablingAgainAdoptsTheManifestsOfALostEnablingUnlessTheyAwaitDeletion() {
     upload(8);

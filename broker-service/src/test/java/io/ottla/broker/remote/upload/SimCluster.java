@@ -198,6 +198,9 @@ final class SimCluster {
       setRemote(old.startingAt(commit.log().startOffset()));
     } else if (lax || Objects.equals(old.manifest(), commit.previousManifest())) {
       setRemote(commit.log().startingAt(old.startOffset()));
+      if (old.generation() != state().generation() && !commit.log().isEmpty()) {
+        elect(state().leader());
+      }
     } else {
       return rejected;
     }
@@ -254,6 +257,10 @@ final class SimCluster {
     return keys;
   }
 
+  List<String> detachedManifests() {
+    return bucket.keys().stream().filter(key -> key.contains("detached-manifest")).toList();
+  }
+
   long bytesFrom(long offset) {
     return batches.tailMap(Objects.requireNonNullElse(batches.floorKey(offset), 0L)).values().stream()
         .mapToLong(batch -> batch.length).sum();
@@ -278,6 +285,7 @@ final class SimCluster {
     final PartitionLog log;
     final Semaphore capacity = new Semaphore(1_000);
     PartitionUploader uploader;
+    boolean fenced;
     /** The replica applies the metadata before the broker publishes the image. */
     State role = state();
     State image = state();
@@ -331,7 +339,11 @@ final class SimCluster {
       long stable =
           bug == Bug.UPLOADS_PASS_THE_LAST_STABLE_OFFSET ? highWatermark : log.lastStableOffset(highWatermark);
       return role.leader() != number ? null
-          : new Leader(log, new LeaderOffsets(role.epoch(), log.logStartOffset(), highWatermark, stable));
+          : new Leader(log, new LeaderOffsets(role.epoch(), log.logStartOffset(), highWatermark, stable,
+              brokers.get(1 - number).log.logStartOffset()), (_, end) -> {
+                fenced = end == log.logEndOffset();
+                return fenced;
+              });
     }
 
     @Override

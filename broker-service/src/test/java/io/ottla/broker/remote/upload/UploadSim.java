@@ -194,9 +194,9 @@ final class UploadSim {
     for (int producer = 0; producer < PRODUCERS; producer++) {
       cluster.endTransaction(producer, false);
     }
-    // After a quorum recovery, the operator repeats the deletions that it has lost.
-    cluster.setRemote(cluster.remote().startingAt(highestStart));
     cluster.sync();
+    // The operator releases the objects whose deletion a quorum recovery has lost.
+    cluster.detachedManifests().forEach(cluster.bucket::remove);
     for (int day = 0; day < 3; day++) {
       cluster.pass(SimCluster.DAY_MS);
       cluster.pass(SimCluster.DELAY_MS);

@@ -1,0 +1,57 @@
+package io.ottla.broker.remote.upload;
+
+import io.ottla.broker.remote.bucket.Bucket;
+import io.ottla.broker.remote.format.Manifest;
+import io.ottla.broker.remote.format.ObjectKeys;
+import io.ottla.broker.remote.format.RemoteObject;
+import io.ottla.broker.remote.store.Manifests;
+import java.util.ArrayList;
+import java.util.List;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * A quarantine for objects with committed records that cannot stay in the log. A detached manifest lists them, and the
+ * sweep spares them until an operator deletes that manifest.
+ */
+final class DetachedObjects {
+  private static final Logger LOG = LoggerFactory.getLogger(DetachedObjects.class);
+
+  private final String prefix;
+  private final UploadContext context;
+  private final Cluster cluster;
+
+  DetachedObjects(String directory, UploadContext context, Cluster cluster) {
+    this.prefix = ObjectKeys.detached(directory);
+    this.context = context;
+    this.cluster = cluster;
+  }
+
+  /** Protects the objects that end after the offset. Must precede the commit that removes them from the log. */
+  void add(Tiering tiering, Manifest manifest, long offset, String reason) {
+    Manifests manifests = context.manifests();
+    Manifest rest = manifest.startingAt(offset, manifests::page);
+    // The new manifest gets its own pages, because retention deletes those of the log.
+    List<RemoteObject> objects = new ArrayList<>();
+    manifests.objects(rest, 0).forEach(objects::add);
+    if (!objects.isEmpty()) {
+      Manifests.Stored stored = manifests.write(prefix, tiering.leaderEpoch(), 0, tiering.generation(),
+          new Manifest(rest.startOffset(), rest.endOffset(), rest.epochs(), List.of(), objects), cluster::random);
+      LOG.error("event=remote_records_detached manifest={} start={} end={} reason=\"{}\" effect=\"the records leave "
+          + "the log, but stay in the bucket until this manifest is deleted\"", stored.key(), rest.startOffset(),
+          rest.endOffset(), reason);
+    }
+  }
+
+  /** Returns the keys of the detached manifests. */
+  List<String> manifests() {
+    List<String> keys = new ArrayList<>();
+    for (Bucket.Entry entry : context.bucket().entries(ObjectKeys.manifests(prefix), true)) {
+      if (ObjectKeys.parse(entry.key()) != null) {
+        LOG.warn("event=remote_records_still_detached manifest={}", entry.key());
+        keys.add(entry.key());
+      }
+    }
+    return keys;
+  }
+}
