@@ -321,4 +321,18 @@ class GuardRecoveryTest {
       assertThat(budget.guards().bytes()).isZero();
     }
   }
+
+  @Test
+  void aTieredLogWithACorruptFileRejectsTheRetryOfAnUploadedRecordAlsoAfterAnotherRestart() {
+    LogConfig tiered = withTinyBudget(Batches.NOW).tiered(0, -1);
+    PartitionLog log = open(tiered);
+    appendKeys(log, 3);
+    WriteGuard retry = inState(log).getFirst().guard();
+    log.deletion().raiseLogStart(3, 3);
+    log.close();
+    disk.rot(Batches.ID, FILE, 3);
+    open(tiered).close();
+
+    assertThatThrownBy(() -> open(tiered).guards().admit(retry)).hasMessageContaining("corrupt file");
+  }
 }

@@ -40,6 +40,8 @@ public final class GuardState {
   private long forgottenKeyMs;
   /** When recovery found that the keys of records below the local log may be missing, or {@link #NEVER}. */
   private long keysLostAtMs = NEVER;
+  /** While keys are lost, a session whose last known request is below this offset may have had later requests. */
+  private long lostBelowOffset;
   private long sessionBytes;
   private volatile long highWatermark;
   private volatile long bytes;
@@ -110,6 +112,10 @@ public final class GuardState {
   }
 
   private synchronized @Nullable String rejection(WriteGuard guard) {
+    if (mayRepeatLostRequest(guard)) {
+      return "The leader has lost idempotency keys and producer sessions to a corrupt file, so it cannot tell this "
+          + "request from a retry. Retry the request later, or transfer the leadership to another replica.";
+    }
     if (guard instanceof WriteGuard.Key key) {
       KeyTable keys = tables == null ? null : tables.of(key);
       return (keys != null && keys.contains(key.digest()))
@@ -132,6 +138,22 @@ public final class GuardState {
             + "epoch, or increase the brokers' heap.";
   }
 
+  /** After the minimum window, {@link #windowMs} reports the loss of keys to the clients, as it does an eviction. */
+  private boolean mayRepeatLostRequest(WriteGuard guard) {
+    if (!hasLostKeys()) {
+      return false;
+    }
+    long ageMs = budget.earliestMs() - keysLostAtMs;
+    return guard instanceof WriteGuard.Key ? ageMs < budget.minWindowMs()
+        : ageMs < SessionTable.IDLE_MS
+            && (tables == null || tables.sessions().lastOffset(guard.digest()) < lostBelowOffset);
+  }
+
+  /** Returns the latest time of a request whose session was evicted or may be lost, or 0. */
+  synchronized long newestMissingSessionMs() {
+    return Math.max(evictedSessionMs, keysLostAtMs);
+  }
+
   /** Returns the window that currently holds: the state has every key that was received less than this long ago. */
   public synchronized long windowMs(long nowMs) {
     long missingMs = newestMissingKeyMs();
@@ -144,7 +166,8 @@ public final class GuardState {
   }
 
   /** Records that a tiered log may lack any key below its start offset, until all such keys would have expired. */
-  synchronized void markKeysLost() {
+  synchronized void markKeysLost(long logStartOffset) {
+    lostBelowOffset = logStartOffset;
     keysLostAtMs = budget.earliestMs();
   }
 
@@ -295,7 +318,7 @@ public final class GuardState {
       budget.evicted(applyLimits(tables));
     }
     removeExpired(nowMs);
-    if (hasLostKeys() && nowMs - keysLostAtMs > Math.max(RETRY_MS, limits.windowMs())) {
+    if (hasLostKeys() && nowMs - keysLostAtMs > Math.max(SessionTable.IDLE_MS, limits.windowMs())) {
       keysLostAtMs = NEVER;
     }
   }

@@ -114,8 +114,8 @@ public final class GuardTracker {
     }
     if (!mayBeTiered) {
       state.keepOnlyLocalKeys(view.logStartOffset());
-    } else if (markedOffset < view.logStartOffset()) {
-      state.markKeysLost(); // every deletion writes a mark at the log end offset first
+    } else if (markedOffset < view.logStartOffset() || state.hasLostKeys()) {
+      state.markKeysLost(view.logStartOffset()); // every deletion writes a mark at the log end offset first
     }
     if (stale || markedOffset < end) {
       trySave(end);

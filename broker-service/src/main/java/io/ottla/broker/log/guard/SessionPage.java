@@ -49,7 +49,7 @@ public record SessionPage(List<GuardEntry> requests, long endOffset, long evicte
     }
     // The times are read last, because the appends of other logs can evict a session at any time.
     return new SessionPage(List.copyOf(first.values()), first.size() < capacity ? Long.MAX_VALUE : first.lastKey(),
-        state.bounds().evictedSessionMs(), state.newestMissingKeyMs());
+        state.newestMissingSessionMs(), state.newestMissingKeyMs());
   }
 
   public ByteBuffer encode() {

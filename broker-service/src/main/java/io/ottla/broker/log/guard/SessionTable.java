@@ -87,6 +87,12 @@ final class SessionTable {
     return new GuardMatch.Superseded(last.sequence(), endOffset);
   }
 
+  /** Returns the base offset of the session's last request, or -1 if the session is unknown. */
+  long lastOffset(UUID digest) {
+    History history = sessions.get(digest);
+    return history == null ? -1 : history.getLast().baseOffset();
+  }
+
   private static WriteGuard.Session session(GuardEntry entry) {
     return (WriteGuard.Session) entry.guard();
   }

@@ -208,4 +208,30 @@ class MinimumWindowTest {
     assertThat(state.holds(first, 0)).isFalse();
     assertThat(lead(state, session(0, 0, 0))).isTrue();
   }
+
+  @Test
+  void afterALossOfKeysNoUnknownKeyIsAppendedUntilTheMinimumWindowHasPassed() {
+    state.markKeysLost(10);
+    nowMs += MINUTE - 1;
+    assertThat(lead(state, key(1, 1))).isFalse();
+    nowMs += 1;
+    assertThat(lead(state, key(1, 1))).isTrue();
+    assertThat(state.windowMs(nowMs)).isEqualTo(MINUTE);
+  }
+
+  @Test
+  void afterALossOfKeysOnlyTheSessionsWithALocalRequestContinueUntilTheOthersHaveExpired() {
+    state.configure(new GuardLimits(MINUTE, 100_000, false));
+    replicate(state, session(1, 0, 0));
+    replicate(state, session(2, 0, 0));
+    state.markKeysLost(1);
+    nowMs += DAY - 1;
+    state.expire(nowMs);
+    assertThat(lead(state, session(1, 0, 1))).as("the file may have lost this request").isFalse();
+    assertThat(lead(state, session(2, 0, 1))).isTrue();
+    assertThat(lead(state, session(3, 0, 0))).isFalse();
+    assertThat(SessionPage.of(state, true, 0, end, 10_000).evictedSessionMs()).isEqualTo(START);
+    nowMs += 1;
+    assertThat(lead(state, session(3, 0, 0))).isTrue();
+  }
 }
