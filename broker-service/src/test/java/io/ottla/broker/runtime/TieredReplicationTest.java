@@ -351,7 +351,8 @@ class TieredReplicationTest extends SteppedBrokers {
   void theReplicasContinueAtTheEndOfAnAdoptedLogAndAcceptNoRecordBefore() {
     upload(0, 10);
     long generation = log.end();
-    log.add(new RemoteRecord.Topic(id.topicId(), RemoteTopic.Kind.TIERED, generation, remote().generation(), List.of()));
+    log.add(
+        new RemoteRecord.Topic(id.topicId(), RemoteTopic.Kind.TIERED, generation, remote().generation(), List.of()));
     publish();
     assertThat(replica(1).fenceForAdoption(0, RECORDS - 1)).as("the log has grown").isFalse();
     assertThat(replica(1).fenceForAdoption(0, RECORDS)).isTrue();

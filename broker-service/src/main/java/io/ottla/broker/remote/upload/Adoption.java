@@ -53,7 +53,9 @@ final class Adoption {
     long agreed = UploadRules.agreedEnd(found, start, end, log.epochs(), log::epochOf);
     LOG.info("event=remote_manifest_adopted manifest={} start={} end={} agreedEnd={}", newest.key(),
         found.startOffset(), found.endOffset(), agreed);
-    if (UploadRules.supersedesLog(found, agreed, end > start ? log.epochOf(end - 1) : -1)) {
+    int lastEpoch = end > start ? log.epochOf(end - 1) : -1;
+    // Two recoveries from the same copy can use the same leader epochs, so the manifest's may not be the lower ones.
+    if (lastEpoch < leader.epoch() && UploadRules.supersedesLog(found, agreed, lastEpoch)) {
       return new Result(found, end);
     }
     if (remote.generation() == 0 && found.endOffset() < start) {

@@ -205,8 +205,12 @@ final class PartitionUploader {
     }
     RemoteLog remote = tiering.log();
     long localStart = leader.offsets().localStart();
-    detached.add(tiering, committedManifest(remote, localStart), remote.startOffset(), "the records from offset "
-        + remote.endOffset() + " to " + localStart + " are neither in the bucket nor on the leader's disk");
+    String reason = "the records from offset " + remote.endOffset() + " to " + localStart
+        + " are neither in the bucket nor on the leader's disk";
+    if (!cluster.allowsDeletion()) { // the followers would delete their records below the new start
+      throw new IllegalStateException("The uploads wait for the end of the quorum recovery, because " + reason + ".");
+    }
+    detached.add(tiering, committedManifest(remote, localStart), remote.startOffset(), reason);
     return writeManifest(tiering, Manifest.empty(localStart), List.of(), null);
   }
 

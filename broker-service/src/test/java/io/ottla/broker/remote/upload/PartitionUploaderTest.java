@@ -413,6 +413,9 @@ class PartitionUploaderTest {
     upload(20);
     cluster.produce(4);
     cluster.leader().log.deletion().raiseLogStart(44, 48);
+    cluster.recovering = true;
+    assertThatThrownBy(cluster::sync).hasMessageContaining("quorum recovery");
+    cluster.recovering = false;
     cluster.sync();
     assertThat(cluster.remote()).extracting(RemoteLog::startOffset, RemoteLog::endOffset).containsExactly(44L, 48L);
     passSweep();
