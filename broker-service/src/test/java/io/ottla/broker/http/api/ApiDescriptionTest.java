@@ -108,8 +108,8 @@ class ApiDescriptionTest {
       if (QueueDefinitionsApiTest.isAboutQueues(operation) || RegistryApiTest.isAboutRegistry(operation)) {
         continue; // those tests run these examples
       }
-      if (operation.path().startsWith("/storage/clusters")) {
-        continue; // these routes need a bucket, so ClusterCheckpointIT runs them
+      if (operation.path().startsWith("/storage/")) {
+        continue; // these routes need a bucket, so ClusterCheckpointIT and DisasterRecoveryIT run them
       }
       if (isSlowStream(operation)) {
         try (OpenTail events = OpenTail.sse(operation.example())) {
