@@ -512,3 +512,41 @@ tests:
       - expr: count by (cluster) (ALERTS{alertname="HangingTransactionEnded",alertstate="firing"})
         eval_time: 20m
         exp_samples: [{labels: '{cluster="ill"}', value: 1}]
+  - name: UploadsOverdue
+    interval: 1m
+    input_series:
+      - {series: 'ottla_remote_upload_overdue_seconds{cluster="ill",instance="1",kind="tiered"}', values: '0+60x60'}
+      - {series: 'ottla_remote_upload_overdue_seconds{cluster="well",instance="1",kind="tiered"}', values: '30x10 400 460 0x48'}
+      - {series: 'ottla_remote_upload_overdue_seconds{cluster="well",instance="1",kind="copy"}', values: '900x60'}
+    promql_expr_test:
+      - expr: count by (cluster) (ALERTS{alertname="UploadsOverdue",alertstate="firing"})
+        eval_time: 13m
+        exp_samples: [{labels: '{cluster="ill"}', value: 1}]
+  - name: CopyOverdue
+    interval: 1m
+    input_series:
+      - {series: 'ottla_remote_upload_overdue_seconds{cluster="ill",instance="1",kind="copy"}', values: '0+60x60'}
+      - {series: 'ottla_remote_upload_overdue_seconds{cluster="well",instance="1",kind="copy"}', values: '0x15 400+60x8 0x35'}
+      - {series: 'ottla_remote_upload_overdue_seconds{cluster="well",instance="1",kind="tiered"}', values: '900x60'}
+    promql_expr_test:
+      - expr: count by (cluster) (ALERTS{alertname="CopyOverdue",alertstate="firing"})
+        eval_time: 23m
+        exp_samples: [{labels: '{cluster="ill"}', value: 1}]
+  - name: RemoteObjectCorrupt
+    interval: 1m
+    input_series:
+      - {series: 'ottla_remote_corrupt_objects_total{cluster="ill",instance="1"}', values: '0x15 1x45'}
+      - {series: 'ottla_remote_corrupt_objects_total{cluster="well",instance="1"}', values: '0x60'}
+    promql_expr_test:
+      - expr: count by (cluster) (ALERTS{alertname="RemoteObjectCorrupt",alertstate="firing"})
+        eval_time: 20m
+        exp_samples: [{labels: '{cluster="ill"}', value: 1}]
+  - name: CheckpointFailing
+    interval: 1m
+    input_series:
+      - {series: 'ottla_remote_checkpoint_failing{cluster="ill",instance="1"}', values: '1x60'}
+      - {series: 'ottla_remote_checkpoint_failing{cluster="well",instance="1"}', values: '0x10 1x4 0x45'}
+    promql_expr_test:
+      - expr: count by (cluster) (ALERTS{alertname="CheckpointFailing",alertstate="firing"})
+        eval_time: 14m
+        exp_samples: [{labels: '{cluster="ill"}', value: 1}]

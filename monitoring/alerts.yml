@@ -372,3 +372,34 @@ groups:
         annotations:
           summary: A leader has ended a [hanging transaction](../reference/transactions.md#hanging-transactions), whose outcome may differ in its other partitions.
           remedy: Search the broker's log for `event=hanging_transaction_ended`, and compare the logged offsets with the transaction's other partitions.
+
+  # Only brokers with remote.storage.url have these metrics.
+  - name: tiered-storage
+    rules:
+      - alert: UploadsOverdue
+        expr: max by (cluster, instance) (ottla_remote_upload_overdue_seconds{kind="tiered"}) > 300
+        for: 5m
+        labels: {severity: page}
+        annotations:
+          summary: Records of a tiered topic have waited for their upload more than five minutes longer than `remote.flush.ms`. A restore would lack them, and they cannot leave the broker's disk.
+          remedy: Run `ottla storage status` to find the topic and the error. If there is no error, check the bandwidth to the bucket and `remote.log.manager.copy.max.bytes.per.second`.
+      - alert: CopyOverdue
+        expr: max by (cluster, instance) (ottla_remote_upload_overdue_seconds{kind="copy"}) > 300
+        for: 15m
+        labels: {severity: warn}
+        annotations:
+          summary: The bucket's copy of a compacted topic is more than five minutes older than `remote.flush.ms` allows. A restore would return outdated values.
+          remedy: Run `ottla storage status` to find the topic and the error. If there is no error, a copy takes too long, so raise `remote.flush.ms` or the bandwidth.
+      - alert: RemoteObjectCorrupt
+        expr: sum by (cluster, instance) (increase(ottla_remote_corrupt_objects_total[1h])) > 0
+        labels: {severity: page}
+        annotations:
+          summary: An object in the bucket is missing or corrupt. Consumers and restores cannot read its records.
+          remedy: Find the object with `ottla storage status`, or search the broker's log for `event=remote_object_corrupt`. Restore it from the bucket's versions or a replica of the bucket, and check that no lifecycle rule deletes objects.
+      - alert: CheckpointFailing
+        expr: max by (cluster) (ottla_remote_checkpoint_failing) > 0
+        for: 10m
+        labels: {severity: warn}
+        annotations:
+          summary: The cluster's checkpoints in the bucket fail or are incomplete. A restore would use outdated topics, users or offsets, and new tiered topics may not start to upload.
+          remedy: Run `ottla storage status` for the cause. Check the bucket's credentials, and restore offline partitions of the internal topics.

@@ -56,6 +56,7 @@ class MonitoringIT {
         return empty.isEmpty();
       }, () -> "without data: " + empty);
       assertThat(prometheus.firing()).isEmpty();
+      assertThat(prometheus.query("ottla_remote_errors_total")).as("metrics of a bucket").isEmpty();
       // However many topics and groups there are, they add no more than a thousand.
       assertThat(prometheus.query("scrape_samples_scraped > 3000")).as("nodes with too many series").isEmpty();
     }
@@ -75,7 +76,8 @@ class MonitoringIT {
       for (JsonNode target : panel.path("targets")) {
         String query = target.path("expr").asText().replace("$cluster", "local").replace("$topic", ".*")
             .replace("$group", ".*").replace("$__rate_interval", "20s");
-        if (prometheus.query(query).isEmpty()) {
+        // This cluster has no bucket, so it has no metrics of tiered storage.
+        if (!query.contains("ottla_remote_") && prometheus.query(query).isEmpty()) {
           empty.add(panel.path("title").asText() + ": " + query);
         }
       }

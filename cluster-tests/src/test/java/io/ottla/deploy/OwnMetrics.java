@@ -44,6 +44,8 @@ import io.ottla.broker.records.decode.Decodings;
 import io.ottla.broker.records.tail.TailMetrics;
 import io.ottla.broker.registry.RegisteredSchemas;
 import io.ottla.broker.registry.RegistryMetrics;
+import io.ottla.broker.remote.status.RemoteMetrics;
+import io.ottla.broker.remote.status.RemoteStatus;
 import io.ottla.broker.runtime.BrokerView;
 import io.ottla.broker.runtime.ThrottleStats;
 import io.ottla.broker.schema.SchemaMetrics;
@@ -58,6 +60,7 @@ import io.ottla.common.config.NodeSettings;
 import io.ottla.common.http.InternalServer;
 import io.ottla.common.http.Tls;
 import io.ottla.common.memory.MemoryBudget;
+import io.ottla.common.metadata.MetadataImage;
 import io.ottla.common.random.RandomSource;
 import io.ottla.common.security.SecurityImage;
 import io.ottla.controller.metrics.QuorumMetrics;
@@ -133,6 +136,7 @@ final class OwnMetrics {
     new CleanerMetrics(registry, () -> CleanerStats.NONE);
     new TransactionMetrics(registry, () -> new TransactionCoordinators.Stats(0, 0, 0, 0, 0, 0, 0, 0, 0),
         () -> new HangingTransactionResolver.Stats(0, 0), 0);
+    new RemoteMetrics(registry, new RemoteStatus(() -> 0), 1, () -> MetadataImage.EMPTY, () -> 0);
     new KafkaMetrics(registry, List.of("KAFKA"), 1);
     new ClientSoftware(registry);
     bindSecurity(registry);

@@ -1,13 +1,17 @@
 package io.ottla.broker.boot;
 
+import io.micrometer.core.instrument.MeterRegistry;
 import io.ottla.broker.http.internal.StorageEndpoints;
 import io.ottla.broker.partition.LocalReplica;
 import io.ottla.broker.remote.bucket.Bucket;
+import io.ottla.broker.remote.read.RemoteReader;
 import io.ottla.broker.remote.status.BrokerStorage;
 import io.ottla.broker.remote.status.BrokerStorage.LocalLog;
 import io.ottla.broker.remote.status.BucketProbe;
+import io.ottla.broker.remote.status.RemoteMetrics;
 import io.ottla.broker.remote.status.RemoteStatus;
 import io.ottla.broker.remote.status.RemoteTask;
+import io.ottla.broker.runtime.BrokerView;
 import io.ottla.common.disk.DirectoryIo;
 import io.ottla.common.http.InternalServer;
 import io.ottla.common.id.TopicIdPartition;
@@ -22,6 +26,7 @@ import java.util.function.Predicate;
 import org.springframework.beans.factory.InitializingBean;
 import org.springframework.beans.factory.ObjectProvider;
 import org.springframework.context.annotation.Bean;
+import org.springframework.context.annotation.Conditional;
 import org.springframework.context.annotation.Configuration;
 
 /** Spring configuration of {@code ottla storage}, which also responds on a broker without a bucket. */
@@ -41,6 +46,12 @@ class RemoteStatusWiring {
     BrokerStorage storage = new BrokerStorage(node.view(), topics -> leaderLogs(node.hostedReplicas(), topics), status,
         bucket == null ? null : new BucketProbe(bucket, clock, PROBE_WAIT), tasks.stream().toList());
     return () -> StorageEndpoints.addTo(server, storage);
+  }
+
+  @Bean
+  @Conditional(RemoteStorageWiring.HasBucket.class)
+  RemoteMetrics remoteMetrics(RemoteStatus status, BrokerView view, RemoteReader reader, MeterRegistry registry) {
+    return new RemoteMetrics(registry, status, view.brokerId(), view::image, reader::cachedBytes);
   }
 
   private static Map<TopicIdPartition, LocalLog> leaderLogs(Collection<LocalReplica> replicas, Predicate<UUID> topics) {

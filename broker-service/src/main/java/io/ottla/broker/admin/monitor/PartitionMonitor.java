@@ -6,6 +6,7 @@ import io.ottla.common.metadata.BrokerRegistration;
 import io.ottla.common.metadata.MetadataImage;
 import io.ottla.common.metadata.PartitionState;
 import io.ottla.common.metadata.TopicImage;
+import io.ottla.common.metadata.remote.RemoteTopic;
 import io.ottla.common.wire.replica.UsageMessages.Detail;
 import io.ottla.common.wire.replica.UsageMessages.ReplicaUsage;
 import java.util.ArrayList;
@@ -29,10 +30,14 @@ public final class PartitionMonitor {
   /** @param total the number of matching partitions on all pages */
   public record PartitionPage(int total, List<PartitionSummary> partitions) {}
 
-  /** A partition with the offsets that its leader has reported. */
+  /**
+   * A partition with the offsets that its leader has reported.
+   *
+   * @param remoteBytes the size in the bucket, or null if the topic does not use the bucket
+   */
   public record PartitionLogs(int partition, @Nullable Integer leader, int leaderEpoch, List<Integer> isr,
       List<Integer> elr, List<Integer> adding, List<Integer> removing, @Nullable Long logStartOffset,
-      @Nullable Long highWatermark, List<ReplicaLogSize> replicas) {}
+      @Nullable Long highWatermark, @Nullable Long remoteBytes, List<ReplicaLogSize> replicas) {}
 
   public record ReplicaLogSize(int brokerId, @Nullable Long logEndOffset, @Nullable Long bytes) {}
 
@@ -81,16 +86,18 @@ public final class PartitionMonitor {
             .forEach(log -> logs.put(new ReplicaId(log.partition(), brokerId), log)));
     // A broker that has just failed delays the reports, and its partitions may have new leaders by now.
     List<PartitionState> partitions = cluster.image().topic(topic.id()).orElse(topic).partitions();
-    return IntStream.range(0, partitions.size()).mapToObj(number -> logs(number, partitions.get(number), logs))
-        .toList();
+    RemoteTopic remote = cluster.image().remote().topic(topic.id());
+    return IntStream.range(0, partitions.size())
+        .mapToObj(number -> logs(number, partitions.get(number), remote, logs)).toList();
   }
 
-  private static PartitionLogs logs(int number, PartitionState state, Map<ReplicaId, ReplicaUsage> logs) {
+  private static PartitionLogs logs(int number, PartitionState state, @Nullable RemoteTopic remote,
+      Map<ReplicaId, ReplicaUsage> logs) {
     IntFunction<Optional<ReplicaUsage>> on = broker -> Optional.ofNullable(logs.get(new ReplicaId(number, broker)));
     Optional<ReplicaUsage> leader = on.apply(state.leader()).filter(ReplicaUsage::leader);
     return new PartitionLogs(number, state.hasLeader() ? state.leader() : null, state.leaderEpoch(), state.isr(),
         state.elr(), state.adding(), state.removing(), leader.map(ReplicaUsage::logStartOffset).orElse(null),
-        leader.map(ReplicaUsage::highWatermark).orElse(null),
+        leader.map(ReplicaUsage::highWatermark).orElse(null), remote == null ? null : remote.log(number).bytes(),
         state.replicas().stream().map(broker -> new ReplicaLogSize(broker,
             on.apply(broker).map(ReplicaUsage::logEndOffset).orElse(null),
             on.apply(broker).map(ReplicaUsage::bytes).orElse(null))).toList());

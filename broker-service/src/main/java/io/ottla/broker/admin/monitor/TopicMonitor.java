@@ -5,6 +5,8 @@ import io.ottla.common.memory.HeldMemory;
 import io.ottla.common.metadata.BrokerRegistration;
 import io.ottla.common.metadata.MetadataImage;
 import io.ottla.common.metadata.TopicImage;
+import io.ottla.common.metadata.remote.RemoteLog;
+import io.ottla.common.metadata.remote.RemoteTopic;
 import io.ottla.common.metadata.settings.TopicConfigs;
 import io.ottla.common.security.AclOperation;
 import io.ottla.common.wire.replica.UsageMessages.Detail;
@@ -47,9 +49,10 @@ public final class TopicMonitor {
   /** @param total the number of matching topics on all pages */
   public record TopicList(int total, List<TopicSummary> topics) {}
 
+  /** @param remoteBytes the size in the bucket, or null if the topic does not use the bucket */
   public record TopicSummary(String name, boolean internal, int partitions, int replicationFactor, int underReplicated,
-      int offline, @Nullable Long bytes, @Nullable Long records, @Nullable String cleanupPolicy,
-      @Nullable Long retentionMs) {}
+      int offline, @Nullable Long bytes, @Nullable Long remoteBytes, @Nullable Long records,
+      @Nullable String cleanupPolicy, @Nullable Long retentionMs) {}
 
   private record Keyed(TopicImage topic, @Nullable Long key) {}
 
@@ -129,11 +132,16 @@ public final class TopicMonitor {
     return sums;
   }
 
+  private static @Nullable Long remoteBytes(MetadataImage image, TopicImage topic) {
+    RemoteTopic remote = image.remote().topic(topic.id());
+    return remote == null ? null : remote.logs().values().stream().mapToLong(RemoteLog::bytes).sum();
+  }
+
   private TopicSummary summary(MetadataImage image, TopicImage topic, @Nullable LeaderUsage size) {
     boolean settings = cluster.allows(AclOperation.DESCRIBE_CONFIGS, topic.name());
     return new TopicSummary(topic.name(), image.isInternal(topic), topic.partitions().size(), replicationFactor(topic),
         Problem.UNDER_REPLICATED.count(image, topic), Problem.OFFLINE.count(image, topic),
-        size == null ? null : size.bytes(), size == null ? null : size.records(),
+        size == null ? null : size.bytes(), remoteBytes(image, topic), size == null ? null : size.records(),
         settings ? image.topicConfig(topic, TopicConfigs.CLEANUP_POLICY).value() : null,
         settings ? image.settings(topic).retentionMs() : null);
   }

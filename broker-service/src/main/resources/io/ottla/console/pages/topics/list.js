@@ -9,6 +9,7 @@ import { Page } from '../../ui/page.js';
 import { badge, command, empty, loaded, searchBox } from '../../ui/parts.js';
 import { pageNumber, pager, table } from '../../ui/table.js';
 import { createTopic } from './create.js';
+import { REMOTE_SIZE, usesBucket } from './sizes.js';
 
 const PAGE_SIZE = 50;
 
@@ -22,6 +23,7 @@ const PAGE_SIZE = 50;
  * @property {number} offline
  * @property {number | null} records
  * @property {number | null} bytes
+ * @property {number | null} [remote_bytes] null if the topic does not use the bucket
  * @property {string | null} cleanup_policy
  * @property {number | null} retention_ms
  */
@@ -42,8 +44,11 @@ function retention(topic) {
   return unlimited || Number(topic.retention_ms) > Number.MAX_SAFE_INTEGER ? 'No limit' : duration(topic.retention_ms);
 }
 
-/** @type {import('../../ui/table.js').Column<Row>[]} */
-const COLUMNS = [
+/**
+ * @param {boolean} remote whether a listed topic uses the bucket
+ * @returns {import('../../ui/table.js').Column<Row>[]}
+ */
+const columns = (remote) => [
   {
     title: 'Name',
     sort: 'name',
@@ -55,7 +60,8 @@ const COLUMNS = [
   { title: 'Partitions', sort: 'partitions', numeric: true, cell: (topic) => count(topic.partitions) },
   { title: 'Replicas', sort: 'replication_factor', numeric: true, cell: (topic) => topic.replication_factor },
   { title: 'Records', numeric: true, cell: (topic) => count(topic.records) },
-  { title: 'Size', sort: 'bytes', numeric: true, cell: (topic) => bytes(topic.bytes) },
+  { title: remote ? 'Local size' : 'Size', sort: 'bytes', numeric: true, cell: (topic) => bytes(topic.bytes) },
+  ...(remote ? [REMOTE_SIZE] : []),
   { title: 'Retention', numeric: true, cell: retention },
   { title: 'Cleanup', cell: (topic) => topic.cleanup_policy ?? '–' },
 ];
@@ -136,7 +142,7 @@ export default class TopicsPage extends Page {
       ${loaded(this.#topics, ({ total, topics }) =>
         total === 0
           ? this.#empty()
-          : html`${table('Topics', COLUMNS, topics, this.param('sort') || 'name')}${pager(total, PAGE_SIZE)}`,
+          : html`${table('Topics', columns(topics.some(usesBucket)), topics, this.param('sort') || 'name')}${pager(total, PAGE_SIZE)}`,
       )}`;
   }
 }

@@ -1,6 +1,6 @@
 import { html, nothing } from 'lit';
 import { get, path } from '../../core/api.js';
-import { count } from '../../core/format.js';
+import { bytes, count } from '../../core/format.js';
 import { liveQuery } from '../../core/live-query.js';
 import { Query } from '../../core/query.js';
 import { withQuery } from '../../core/router.js';
@@ -10,15 +10,19 @@ import { applyPartitionEvent, brokersInService, partitionMap } from '../../ui/pa
 import { PartitionTrace } from '../../ui/partition-trace.js';
 import { callout, empty, loaded } from '../../ui/parts.js';
 import { pageNumber, pager } from '../../ui/table.js';
+import { localBytes, REMOTE_SIZE, usesBucket } from './sizes.js';
 import { TopicPage } from './topic-page.js';
 
 /**
  * @typedef {object} Offsets
  * @property {number | null} log_start_offset
  * @property {number | null} high_watermark
+ * @property {number | null} local_bytes
+ * @property {number | null} [remote_bytes]
  * @property {number[]} elr
  *
  * @typedef {import('../../ui/partition-map.js').Partition & Offsets} Row
+ * @typedef {{broker_id: number, log_end_offset: number | null, bytes: number | null}} Replica
  * @typedef {{partition_id: number, adding_replicas: number[], removing_replicas: number[]}} Move
  * @typedef {Move & import('../../ui/copy-progress.js').CopyProgress} Reassignment
  */
@@ -53,11 +57,12 @@ export default class TopicPartitionsPage extends TopicPage {
    * @returns {Promise<Row[]>}
    */
   async #load(signal) {
-    /** @type {{partitions: (Omit<Row, 'replicas'> & {replicas: {broker_id: number, log_end_offset: number | null}[]})[]}} */
+    /** @type {{partitions: (Omit<Row, 'replicas'> & {replicas: Replica[]})[]}} */
     const { partitions } = await get(path`/ottla/v1/topics/${this.topic}/replicas`, signal);
     return partitions.map((one) => ({
       ...one,
       topic: this.topic,
+      local_bytes: localBytes(one),
       replicas: one.replicas.map((replica) => replica.broker_id),
       ends: new Map(one.replicas.map((replica) => [replica.broker_id, replica.log_end_offset])),
     }));
@@ -100,6 +105,9 @@ export default class TopicPartitionsPage extends TopicPage {
       { title: 'Log start', numeric: true, cell: (row) => count(row.log_start_offset) },
       { title: 'High watermark', numeric: true, cell: (row) => count(row.high_watermark) },
     ];
+    if (rows.some(usesBucket)) {
+      columns.push({ title: 'Local size', numeric: true, cell: (row) => bytes(row.local_bytes) }, REMOTE_SIZE);
+    }
     if (rows.some((row) => row.elr.length > 0)) {
       columns.push({ title: 'Eligible leaders', numeric: true, cell: (row) => row.elr.join(', ') });
     }

@@ -99,13 +99,13 @@ export const SETTING_DOCS = {
     choices: [""],
   },
   "local.retention.bytes": {
-    description: "The size limit of the local segments of a partition with tiered storage. local.retention.bytes has no effect here: Ottla has no tiered storage.",
-    values: "an integer of at least -2 (bytes)",
+    description: "The size limit of a tiered partition on the local disk. Only uploaded segments are deleted.",
+    values: "an integer of at least -2 (bytes; -1 for no limit, -2 for retention.bytes)",
     choices: [],
   },
   "local.retention.ms": {
-    description: "The retention time of the local segments of a partition with tiered storage. local.retention.ms has no effect here: Ottla has no tiered storage.",
-    values: "an integer of at least -2 (milliseconds)",
+    description: "The retention time of a tiered partition on the local disk. Only uploaded segments are deleted.",
+    values: "an integer of at least -2 (milliseconds; -1 for no limit, -2 for retention.ms)",
     choices: [],
   },
   "max.compaction.lag.ms": {
@@ -168,30 +168,40 @@ export const SETTING_DOCS = {
     values: "true or false",
     choices: ["true", "false"],
   },
+  "remote.backup.enable": {
+    description: "Whether the bucket holds a copy of a compacted topic, for a restore. Disabling deletes the copy.",
+    values: "true or false",
+    choices: ["true", "false"],
+  },
   "remote.copy.lag.bytes": {
-    description: "The amount of newer data after which a segment is copied to tiered storage. remote.copy.lag.bytes has no effect here: Ottla has no tiered storage.",
+    description: "The amount of newer data after which Kafka uploads a segment. remote.copy.lag.bytes has no effect here: Ottla does not postpone uploads.",
     values: "an integer of at least -1 (bytes)",
     choices: [],
   },
   "remote.copy.lag.ms": {
-    description: "The age at which a segment is copied to tiered storage. remote.copy.lag.ms has no effect here: Ottla has no tiered storage.",
+    description: "The age at which Kafka uploads a segment. remote.copy.lag.ms has no effect here: Ottla does not postpone uploads.",
     values: "an integer of at least -1 (milliseconds)",
     choices: [],
   },
+  "remote.flush.ms": {
+    description: "How long a stable record may wait for its upload or copy. A restore loses about this much.",
+    values: "an integer of at least 1 (milliseconds)",
+    choices: [],
+  },
   "remote.log.copy.disable": {
-    description: "Whether copying to tiered storage is suspended. remote.log.copy.disable has no effect here: Ottla has no tiered storage.",
+    description: "Whether the uploads of a tiered topic are suspended. Remote records stay readable.",
     values: "true or false",
     choices: ["true", "false"],
   },
   "remote.log.delete.on.disable": {
-    description: "Whether disabling tiered storage deletes the remote segments. remote.log.delete.on.disable has no effect here: Ottla has no tiered storage.",
+    description: "Whether `remote.storage.enable` may be disabled or reset, which deletes the remote records.",
     values: "true or false",
     choices: ["true", "false"],
   },
   "remote.storage.enable": {
-    description: "Whether the topic uses tiered storage. remote.storage.enable has no effect here: Ottla has no tiered storage.",
-    values: "false, because Ottla has no tiered storage",
-    choices: ["false"],
+    description: "Whether older records move to the bucket. Not for compacted topics. The cluster default is copied to new topics, and does not change existing ones.",
+    values: "true or false",
+    choices: ["true", "false"],
   },
   "replica.balance.enable": {
     description: "Whether the controller may move the topic's replicas to balance load or racks. Lost replicas are replaced regardless. A manual assignment sets `false`. Requires metadata level 4.",

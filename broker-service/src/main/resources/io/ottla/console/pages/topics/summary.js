@@ -13,6 +13,7 @@ import { addPartitions, deleteTopic } from './actions.js';
 import { createTopic } from './create.js';
 import { ReaderSearch } from './readers.js';
 import { isOwn, loadSettings, readable, settingValue } from './settings.js';
+import { localBytes, usesBucket } from './sizes.js';
 import { TopicPage } from './topic-page.js';
 
 const POLL_MS = 5000;
@@ -24,17 +25,13 @@ const READERS_PER_PAGE = 10;
  * @property {number[]} isr
  * @property {number | null} log_start_offset
  * @property {number | null} high_watermark
+ * @property {number | null} [remote_bytes]
  * @property {{broker_id: number, bytes: number | null}[]} replicas
  */
 
 /** @param {Partition} partition */
 function recordsIn({ log_start_offset: start, high_watermark: end }) {
   return start === null || end === null ? null : end - start;
-}
-
-/** @param {Partition} partition */
-function bytesIn({ leader, replicas }) {
-  return replicas.find((one) => one.broker_id === leader)?.bytes ?? null;
 }
 
 /** @param {(number | null)[]} values */
@@ -156,9 +153,15 @@ export default class SummaryPage extends TopicPage {
     const offline = partitions.filter((one) => one.leader === null).length;
     const lagging = partitions.filter((one) => one.isr.length < one.replicas.length).length;
     const stored = partitions.flatMap((one) => one.replicas.map((replica) => replica.bytes));
+    const remote = partitions.filter(usesBucket).map((one) => one.remote_bytes ?? null);
     return stats([
       { label: 'Records', value: total(partitions.map(recordsIn), count), note: 'Readable offsets' },
-      { label: 'Size', value: total(partitions.map(bytesIn), bytes), note: `${total(stored, bytes)} with replicas` },
+      {
+        label: remote.length > 0 ? 'Local size' : 'Size',
+        value: total(partitions.map(localBytes), bytes),
+        note: `${total(stored, bytes)} with replicas`,
+      },
+      ...(remote.length > 0 ? [{ label: 'Remote size', value: total(remote, bytes), note: 'In the bucket' }] : []),
       ...this.#retention(),
       {
         label: 'Under-replicated',

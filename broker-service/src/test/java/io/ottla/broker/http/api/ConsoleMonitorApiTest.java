@@ -155,7 +155,7 @@ class ConsoleMonitorApiTest {
         new LeaderUsage(id("a-2"), 2, 1, 1), new LeaderUsage(ORDERS, 1, 900, 9)), List.of());
     assertThat(get("alice", "topics?page_size=1")).isEqualTo(json("""
         {'total':2,'topics':[{'name':'a-1','internal':false,'partitions':1,'replication_factor':3,'under_replicated':1,
-        'offline':0,'bytes':300,'records':3,'cleanup_policy':null,'retention_ms':null}]}"""));
+        'offline':0,'bytes':300,'remote_bytes':null,'records':3,'cleanup_policy':null,'retention_ms':null}]}"""));
     assertThat(nodes.usageRequests).extracting(UsageRequest::topicIds).containsExactly(Set.of(id("a-1")));
 
     nodes.usageRequests.clear();
@@ -185,7 +185,8 @@ class ConsoleMonitorApiTest {
     nodes.usage.put(3, new CompletableFuture<>());
     assertThat(get("bob", "topics/b1/replicas")).isEqualTo(json("""
         {'partitions':[{'partition':0,'leader':1,'leader_epoch':0,'isr':[1,2],'elr':[],'adding':[],'removing':[],
-        'log_start_offset':2,'high_watermark':8,'replicas':[{'broker_id':1,'log_end_offset':9,'bytes':400},
+        'log_start_offset':2,'high_watermark':8,'remote_bytes':null,
+        'replicas':[{'broker_id':1,'log_end_offset':9,'bytes':400},
         {'broker_id':2,'log_end_offset':8,'bytes':300},{'broker_id':3,'log_end_offset':null,'bytes':null}]}]}"""));
   }
 
