@@ -169,7 +169,7 @@ class RemoteUploadsTest extends SteppedBrokers {
         await(() -> status.partitions().values().stream().anyMatch(progress -> progress.failure() != null));
         clockMs.addAndGet(LONG.toMillis());
       });
-      assertThatThrownBy(() -> uploads.sync(LONG))
+      assertThatThrownBy(() -> uploads.sync(LONG)).hasMessageStartingWith("The broker has not uploaded 1 of")
           .hasMessageContainingAll(image.topic(topic).orElseThrow().name() + "-0", "Injected failure");
       await(() -> !timeout.isAlive());
     }

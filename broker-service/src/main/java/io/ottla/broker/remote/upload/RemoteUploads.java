@@ -159,7 +159,7 @@ public final class RemoteUploads implements RemoteTask, AutoCloseable {
     RemoteStatus.Progress progress = context.status().partitions().get(first);
     String cause = progress != null && progress.failure() != null ? progress.failure().message()
         : "The upload is still running, or the leader has changed. Retry the sync.";
-    return ErrorCode.REMOTE_STORAGE_UNAVAILABLE.exception("Broker " + view.brokerId() + " has not uploaded " + count
+    return ErrorCode.REMOTE_STORAGE_UNAVAILABLE.exception("The broker has not uploaded " + count
         + " of its partitions, including " + view.image().topic(first.topicId()).map(TopicImage::name).orElse("") + "-"
         + first.partition() + ". " + cause);
   }
