@@ -108,7 +108,7 @@ class ApiDescriptionTest {
       if (QueueDefinitionsApiTest.isAboutQueues(operation) || RegistryApiTest.isAboutRegistry(operation)) {
         continue; // those tests run these examples
       }
-      if (operation.path().startsWith("/storage/")) {
+      if (operation.path().contains("/storage/")) {
         continue; // these routes need a bucket, so ClusterCheckpointIT and DisasterRecoveryIT run them
       }
       if (isSlowStream(operation)) {
