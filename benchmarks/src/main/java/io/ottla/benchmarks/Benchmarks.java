@@ -7,12 +7,14 @@ import io.ottla.benchmarks.scale.RestCommand;
 import io.ottla.benchmarks.scale.ScaleCommand;
 import io.ottla.benchmarks.scale.TopicsCommand;
 import io.ottla.benchmarks.tails.TailsCommand;
+import io.ottla.benchmarks.tiered.TieredCommand;
 import picocli.CommandLine;
 import picocli.CommandLine.Command;
 
 /** The entry point of the benchmark commands, called by the shell scripts of this module. */
 @Command(name = "benchmarks", mixinStandardHelpOptions = true, subcommands = {FailoverCommand.class, ScaleCommand.class,
-    BrokerLossCommand.class, TopicsCommand.class, MoveCommand.class, RestCommand.class, TailsCommand.class})
+    BrokerLossCommand.class, TopicsCommand.class, MoveCommand.class, RestCommand.class, TailsCommand.class,
+    TieredCommand.class})
 public final class Benchmarks {
   private Benchmarks() {
   }

@@ -9,6 +9,8 @@ import io.ottla.cli.local.LocalCluster;
 import io.ottla.cli.local.NodeCommandLine;
 import io.ottla.cli.local.NodeProcess;
 import io.ottla.cli.local.NodeSpec;
+import java.io.IOException;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
@@ -110,6 +112,16 @@ public final class Cluster implements AutoCloseable {
     } catch (InterruptedException e) {
       throw interrupted(e);
     }
+  }
+
+  /** Returns the size of the reachable objects. The histogram runs a full garbage collection. */
+  public static long liveHeapBytes(ProcessHandle process) throws IOException {
+    Process jcmd = new ProcessBuilder(Path.of(System.getProperty("java.home"), "bin", "jcmd").toString(),
+        Long.toString(process.pid()), "GC.class_histogram").redirectErrorStream(true).start();
+    String histogram = new String(jcmd.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
+    return histogram.lines().filter(line -> line.startsWith("Total"))
+        .map(line -> Long.parseLong(line.split("\\s+")[2])).findFirst()
+        .orElseThrow(() -> new BenchmarkFailure("jcmd printed no histogram: " + histogram));
   }
 
   private static BenchmarkFailure interrupted(InterruptedException e) {

@@ -107,7 +107,8 @@ public final class TailsCommand implements Callable<Integer> {
     double cpu = 100.0 * (cpuNanos(process) - cpuNanos) / (System.nanoTime() - startNanos);
     String status = Files.readString(Path.of("/proc/" + process.pid() + "/status"));
     System.out.printf(Locale.ROOT, "| %d | %d | %.1f | %d | %.1f | %.0f |%n", expectedTails,
-        number("Threads:\\s+(\\d+)", status), liveHeapBytes(process) / MIB, number("VmRSS:\\s+(\\d+)", status) / 1024,
+        number("Threads:\\s+(\\d+)", status), Cluster.liveHeapBytes(process) / MIB,
+        number("VmRSS:\\s+(\\d+)", status) / 1024,
         cpu, rate);
     awaitTails(node, expectedTails);
   }
@@ -125,13 +126,6 @@ public final class TailsCommand implements Callable<Integer> {
       }
       Api.pause(200);
     }
-  }
-
-  /** Returns the size of the reachable objects. The histogram runs a full garbage collection. */
-  private static long liveHeapBytes(ProcessHandle process) throws IOException {
-    Process jcmd = new ProcessBuilder(Path.of(System.getProperty("java.home"), "bin", "jcmd").toString(),
-        Long.toString(process.pid()), "GC.class_histogram").redirectErrorStream(true).start();
-    return number("(?m)^Total\\s+\\d+\\s+(\\d+)", new String(jcmd.getInputStream().readAllBytes(), UTF_8));
   }
 
   private static long number(String pattern, String text) {

@@ -1,0 +1,5 @@
+/** The benchmark of tiered storage. */
+@NullMarked
+package io.ottla.benchmarks.tiered;
+
+import org.jspecify.annotations.NullMarked;
