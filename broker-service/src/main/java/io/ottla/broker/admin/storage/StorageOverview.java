@@ -2,6 +2,7 @@ package io.ottla.broker.admin.storage;
 
 import io.ottla.common.metadata.MetadataImage;
 import io.ottla.common.metadata.remote.BucketIdentity;
+import io.ottla.common.metadata.remote.RemoteImage;
 import io.ottla.common.metadata.remote.RemoteLog;
 import io.ottla.common.metadata.remote.RemoteTopic;
 import io.ottla.common.wire.replica.StorageMessages.LeaderStatus;
@@ -17,6 +18,10 @@ import org.jspecify.annotations.Nullable;
  * @param topics the selected topics that the caller may describe, by name
  */
 public record StorageOverview(MetadataImage image, List<String> problems, List<Broker> brokers, List<Topic> topics) {
+  public RemoteImage remote() {
+    return image.remote();
+  }
+
   /** @param status null if the broker is fenced or has not responded */
   public record Broker(int id, @Nullable StatusResponse status) {}
 

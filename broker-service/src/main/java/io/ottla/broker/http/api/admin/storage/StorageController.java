@@ -48,7 +48,7 @@ public final class StorageController {
       @Parameter(description = "Reports only this topic, with its partitions.") @RequestParam(
           required = false) @Nullable String topic) {
     StorageOverview report = storage.status(topic);
-    RemoteImage remote = report.image().remote();
+    RemoteImage remote = report.remote();
     return new StorageResource("KafkaStorage", at.metadata("/storage", "/storage"), at.clusterId(), report.isEnabled(),
         report.problems(), report.checkpointAgeMs(), remote.deletions().size(),
         remote.sourceClusters().stream().map(id -> new StorageSource(id, remote.isAdopted(id))).toList(),
