@@ -85,7 +85,9 @@ final class DeadLetterWriter {
    */
   private record Keys(SignatureScheme.@Nullable Signer signer, @Nullable CopySource copies) {}
 
-  DeadLetterWriter(QueueStore store, QueueServices services) {
+  /** @param inDoubt the leases of the stored batch, whose letters an earlier coordinator may have written */
+  DeadLetterWriter(QueueStore store, QueueServices services, List<Lease> inDoubt) {
+    sent.addAll(inDoubt);
     this.store = store;
     this.services = services;
     this.passes = new SingleTask(services.scheduler(), this::pass);

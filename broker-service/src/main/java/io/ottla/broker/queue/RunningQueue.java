@@ -45,7 +45,7 @@ final class RunningQueue {
     this.services = services;
     this.store = new QueueStore(state, partition, services, this::onDeliverable, this::onDying, onFailure);
     this.receivers = new Receivers(store, state, services);
-    this.deadLetters = new DeadLetterWriter(store, services);
+    this.deadLetters = new DeadLetterWriter(store, services, state.letters().batchLeases());
     this.push =
         state.definition().webhook() == null ? null : new PushWorker(store, receivers, services, state.lastFailure());
     services.subscriptions().addAndGet(push == null ? 0 : 1);

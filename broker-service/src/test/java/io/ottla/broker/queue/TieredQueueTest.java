@@ -9,12 +9,19 @@ import io.ottla.broker.queue.core.Message;
 import io.ottla.broker.queue.core.QueueRules;
 import io.ottla.broker.queue.core.ReplayWindow;
 import io.ottla.broker.queue.core.Settlement;
+import io.ottla.broker.records.produce.ProduceCommand;
+import io.ottla.broker.records.produce.ProducerRecord;
+import io.ottla.broker.records.produce.RecordResult;
 import io.ottla.common.error.ErrorCode;
 import io.ottla.common.error.OttlaException;
+import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Function;
 import java.util.function.UnaryOperator;
 import java.util.stream.IntStream;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
@@ -56,6 +63,49 @@ class TieredQueueTest {
     assertThat(letters()).isEqualTo(unreadable + 1);
     assertThat(queue.redrive()).isEqualTo(new QueueCall.Redriven(unreadable + 1, 0, false, 0));
     assertThat(queue.drain(ACK)).hasSize(unreadable + 1).doesNotHaveDuplicates();
+  }
+
+  @Test
+  void aLetterWhoseWriteIsInDoubtKeepsItsSerialNumberAfterAFailover() {
+    Function<ProduceCommand, RecordResult> store = queue.topics.producer;
+    List<ProducerRecord> attempts = new ArrayList<>();
+    queue.produce(0, "old");
+    List<Message> old = queue.receive();
+    queue.produce(1, "new");
+    List<Message> recent = queue.receive();
+    queue.topics.producer = command -> {
+      attempts.addAll(command.records());
+      throw ErrorCode.INDETERMINATE.exception("The response was lost.");
+    };
+    var _ = queue.send(reject(old));
+    queue.topics.readErrors.put(0, ErrorCode.REMOTE_STORAGE_UNAVAILABLE);
+    queue.topics.producer = store;
+    queue.failOver();
+    var _ = queue.send(reject(recent));
+    pass(3);
+    assertThat(letters()).isZero();
+
+    queue.topics.readErrors.clear();
+    pass(2);
+    assertThat(letters()).isEqualTo(2);
+    // An idempotency key detects the retry only in the partition of the first attempt, which the serial number selects.
+    assertThat(queue.topics.records(SimTopics.DEAD, Objects.requireNonNull(attempts.getFirst().partition())))
+        .anyMatch(letter -> RedriveFixture.text(letter.value()).equals("old"));
+  }
+
+  @Test
+  void anUnreadableRecordWhoseLetterWasNeverSentDelaysNoOtherLetterAfterAFailover() {
+    queue.produce(0, "old");
+    List<Message> old = queue.receive();
+    queue.produce(1, "new");
+    List<Message> recent = queue.receive();
+    queue.topics.readErrors.put(0, ErrorCode.REMOTE_OBJECT_CORRUPT);
+    var _ = queue.send(reject(old));
+    pass(2);
+    queue.failOver();
+    var _ = queue.send(reject(recent));
+    pass(2);
+    assertThat(letters()).isEqualTo(1);
   }
 
   private QueueCall.Settle reject(List<Message> messages) {

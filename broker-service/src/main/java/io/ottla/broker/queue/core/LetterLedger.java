@@ -87,16 +87,25 @@ public final class LetterLedger {
    * only after the current state is committed.
    *
    * @param partitions the partition count of the dead-letter topic
-   * @param postponed the records that cannot be read at present; a later batch gives them new serial numbers
+   * @param postponed the unreadable records whose letters were never sent; a later batch gives them new serial numbers
    */
   public List<Numbered> nextBatch(int partitions, Set<Lease> postponed) {
     List<Numbered> rest = rest(postponed);
     List<DeadRecord> next = rest.isEmpty() ? queue.dying(ReplayWindow.BATCH_SIZE, postponed) : List.of();
     if (next.isEmpty()) {
+      if (rest.isEmpty() && batch.leases().stream().anyMatch(postponed::contains)) {
+        // The next coordinator would have to assume that these letters are written, and delay all later ones.
+        set(new Batch(batch.number(), batch.partitions(), batch.written(), List.of()));
+      }
       return rest;
     }
     set(new Batch(batch.number() + 1, partitions, batch.written(), next.stream().map(DeadRecord::lease).toList()));
     return rest(postponed);
+  }
+
+  /** Returns the leases of the current batch, including those that are already settled. */
+  public List<Lease> batchLeases() {
+    return batch.leases();
   }
 
   private List<Numbered> rest(Set<Lease> postponed) {
