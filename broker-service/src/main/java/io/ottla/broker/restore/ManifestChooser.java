@@ -42,6 +42,10 @@ final class ManifestChooser {
       stored = manifests.findNewest(directory(source.origins().get(i), partition, true), _ -> true, start);
     }
     Manifest manifest = stored == null ? Manifest.empty(start) : stored.manifest();
+    if (stored == null && copy && log.endOffset() == 0 && source.origins().size() > 1) {
+      return new Choice(null, manifest, new RestoredLog(0, 0, 0, null, "the source had not copied the partition yet, "
+          + "and the clusters that it was restored from have no copy either, so the partition is empty"));
+    }
     return new Choice(stored == null ? null : stored.key(), manifest, describe(manifest, manifest.endOffset(), log));
   }
 

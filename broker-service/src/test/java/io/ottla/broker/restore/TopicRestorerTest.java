@@ -180,6 +180,19 @@ class TopicRestorerTest {
   }
 
   @Test
+  void aSecondRestoreReportsAPartitionOfWhichNoClusterHasACopy() {
+    RemoteOrigin second = new RemoteOrigin("second", new UUID(3, 3));
+    List<SourceTopic.Log> logs = List.of(new SourceTopic.Log(900, 0, 0));
+    SourceTopic restored = new SourceTopic(Kind.COPY, List.of(second, SOURCE), logs);
+    assertThat(restorer.preview(restored).getFirst().loss()).contains("the partition is empty");
+    assertThat(restorer.preview(new SourceTopic(Kind.COPY, List.of(SOURCE), logs)).getFirst().loss())
+        .as("a first restore of a partition without records").isNull();
+
+    upload(ObjectKeys.copyDirectory("second", new TopicIdPartition(second.topicId(), 0)), Manifest.empty(0), 0, 4, 900);
+    assertThat(restorer.preview(restored).getFirst().loss()).as("a copy without records").isNull();
+  }
+
+  @Test
   void aRepeatedRestoreReportsTheLossAgain() {
     upload(1);
     SourceTopic source = tiered(0, 20);

@@ -17,10 +17,11 @@ import org.jspecify.annotations.Nullable;
  * @param log the committed copy, which has an older generation after a quorum recovery
  * @param download the copy that the partition must download first, or null
  * @param adopted the directories of the partition's copies in the clusters that the operator has declared gone
+ * @param restored whether the topic was restored from another cluster
  * @param recovering whether a quorum recovery is in progress, during which the local log may be the wrong one
  */
 record CopyView(long index, long generation, RemoteLog log, @Nullable RemoteLog download, List<String> adopted,
-    boolean recovering, long flushMs, long deleteDelayMs) {
+    boolean restored, boolean recovering, long flushMs, long deleteDelayMs) {
   /** Returns null unless the partition's topic is copied. */
   static @Nullable CopyView of(MetadataImage image, TopicIdPartition id) {
     RemoteTopic topic = image.remote().topic(id.topicId());
@@ -33,7 +34,8 @@ record CopyView(long index, long generation, RemoteLog log, @Nullable RemoteLog 
             new TopicIdPartition(origin.topicId(), id.partition())))
         .toList();
     return new CopyView(image.index(), topic.generation(), topic.log(id.partition()), topic.download(id.partition()),
-        adopted, QuorumRecovery.inProgress(image), settings.remoteFlushMs(), settings.fileDeleteDelayMs());
+        adopted, !topic.origins().isEmpty(), QuorumRecovery.inProgress(image), settings.remoteFlushMs(),
+        settings.fileDeleteDelayMs());
   }
 
   boolean isVerified() {

@@ -151,7 +151,8 @@ final class PartitionCopy {
   private void commit(Manifest manifest) {
     CopyView view = views.get();
     String previous = view.log().manifest();
-    boolean neverWritten = manifest.endOffset() == 0 && previous == null && view.isVerified();
+    // An empty partition of a restored topic needs a manifest, or the next restore reports its copy as lost.
+    boolean neverWritten = manifest.endOffset() == 0 && previous == null && view.isVerified() && !view.restored();
     if (neverWritten || (committed != null && committed.isSameAs(manifest))) {
       return;
     }

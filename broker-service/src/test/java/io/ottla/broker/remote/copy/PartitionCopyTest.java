@@ -105,6 +105,17 @@ class PartitionCopyTest {
   }
 
   @Test
+  void anEmptyPartitionOfARestoredTopicGetsOneManifest() {
+    CopiedPartition target = source.restored();
+    target.sync();
+    target.replicas.elect(2);
+    target.sync();
+    target.sweepAfter(DELETE_DELAY_MS);
+    assertThat(bucket.keys()).containsExactly(target.view().log().manifest());
+    assertThat(bucket.count(Operation.PUT)).isOne();
+  }
+
+  @Test
   void anIdlePartitionSendsNoRequestsAndAChangeIsCopiedWithinTheFlushTime() {
     source.sync();
     source.sweepAfter(0);
