@@ -394,8 +394,8 @@ groups:
         expr: sum by (cluster, instance) (increase(ottla_remote_corrupt_objects_total[1h])) > 0
         labels: {severity: page}
         annotations:
-          summary: An object in the bucket is missing or corrupt. Consumers and restores cannot read its records.
-          remedy: Find the object with `ottla storage status`, or search the broker's log for `event=remote_object_corrupt`. Restore it from the bucket's versions or a replica of the bucket, and check that no lifecycle rule deletes objects.
+          summary: An object in the bucket is missing, corrupt or detached from its log. Consumers and restores cannot read its records.
+          remedy: Find the object with `ottla storage status`, or search the broker's log for `event=remote_object_corrupt`. Restore it from the bucket's versions or a replica of the bucket, and check that no lifecycle rule deletes objects. If the log has `event=remote_records_detached` instead, see the troubleshooting table of the tiered storage guide.
       - alert: CheckpointFailing
         expr: max by (cluster) (ottla_remote_checkpoint_failing) > 0
         for: 10m

@@ -156,7 +156,7 @@ public final class Partition {
 
   DelayedProduce appendLocked(ByteBuffer sent, ByteBuffer batch, long nowMs, int acks,
       Function<LeaderReplica, AppendDecision> append) {
-    LeaderReplica leader = replica.requireLeader();
+    LeaderReplica leader = replica.requireWritableLeader();
     DelayedProduce produce = switch (io.request(() -> append.apply(leader))) {
       case AppendDecision.Rejected(ErrorCode code, String message) -> throw new OttlaException(code, message);
       case AppendDecision.Appended(long base, long end, int epoch) -> {

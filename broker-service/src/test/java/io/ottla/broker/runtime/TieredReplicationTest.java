@@ -367,4 +367,33 @@ class TieredReplicationTest extends SteppedBrokers {
     assertThat(appended).isCompletedWithValue(new AppendOutcome.Ok(30, 1, 0));
     assertThat(end(2, id.topicId())).isEqualTo(31);
   }
+
+  /** Starts leader epoch 1 with an unverified log, as a quorum recovery does, and checks that appends must wait. */
+  private void recoverQuorum() {
+    upload(0, 10);
+    log.add(new RemoteRecord.Topic(id.topicId(), RemoteTopic.Kind.TIERED, log.end(), remote().generation(), List.of()),
+        new PartitionChange(id.topicId(), 0, null, null, null, null, null, null, 1, null, null));
+    publish();
+    assertThat(append(id.topicId(), 0).resultNow()).isInstanceOfSatisfying(AppendOutcome.Failed.class,
+        failed -> assertThat(failed.code()).isEqualTo(ErrorCode.LEADER_NOT_AVAILABLE));
+  }
+
+  @Test
+  void theLeaderOfAnUnverifiedLogAppendsOnlyAfterAnAdoptionAttemptInItsEpoch() {
+    recoverQuorum();
+    replica(1).onAdoptionAttempted(0);
+    write(RECORDS);
+    assertThat(local(1).logEndOffset()).isEqualTo(RECORDS);
+    replica(1).onAdoptionAttempted(1);
+    write(RECORDS);
+    assertThat(local(1).logEndOffset()).isEqualTo(RECORDS + 1);
+  }
+
+  @Test
+  void appendsWaitAtMostTenSecondsForAnAdoption() {
+    recoverQuorum();
+    run(10_000);
+    write(RECORDS);
+    assertThat(local(1).logEndOffset()).isEqualTo(RECORDS + 1);
+  }
 }

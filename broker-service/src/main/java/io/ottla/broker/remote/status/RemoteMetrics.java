@@ -63,7 +63,7 @@ public final class RemoteMetrics {
       case ORPHANS -> counter(counter, "ottla.remote.orphans",
           "Objects of tiered partitions that a sweep deleted because no committed manifest lists them");
       case CORRUPT_OBJECTS -> counter(counter, "ottla.remote.corrupt.objects",
-          "Times that this broker found an object missing or corrupt");
+          "Times that this broker found an object missing or corrupt, or detached objects from a log");
     };
   }
 

@@ -136,6 +136,12 @@ public final class Manifests {
 
   /** Ignores the objects below an offset, which the returned manifest omits although the stored one may list them. */
   public @Nullable Stored findNewest(String directory, Predicate<Name> eligible, long startOffset) {
+    return findNewest(directory, eligible, startOffset, _ -> {});
+  }
+
+  /** @param skipped receives the key of each manifest that is passed over because it is incomplete */
+  public @Nullable Stored findNewest(String directory, Predicate<Name> eligible, long startOffset,
+      Consumer<String> skipped) {
     NavigableSet<Name> tried = new TreeSet<>(Name.OLDEST_FIRST);
     String firstProblem = null;
     for (int listing = 0; listing < MAX_LISTINGS; listing++) {
@@ -156,6 +162,7 @@ public final class Manifests {
             if (!isLost(e)) {
               throw e;
             }
+            skipped.accept(name.key());
             firstProblem = firstProblem == null ? e.getMessage() : firstProblem;
           }
         }

@@ -8,6 +8,8 @@ import io.ottla.broker.remote.format.ObjectMetaBuilder.Built;
 import io.ottla.broker.remote.format.RemoteObject;
 import io.ottla.broker.remote.store.Manifests;
 import io.ottla.common.metadata.remote.RemoteLog;
+import java.util.ArrayList;
+import java.util.List;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -42,11 +44,14 @@ final class Adoption {
   /** Returns the newest complete manifest, and detaches its objects that contradict the leader's newer records. */
   Result adopt(Leader leader, Tiering tiering) {
     RemoteLog remote = tiering.log();
-    Manifests.Stored newest = findNewest(tiering);
+    List<String> incomplete = new ArrayList<>();
+    Manifests.Stored newest = findNewest(tiering, incomplete);
+    Manifest found = newest == null ? Manifest.empty(remote.startOffset())
+        : newest.manifest().startingAt(remote.startOffset(), context.manifests()::page);
+    incomplete.forEach(key -> detached.addIncomplete(tiering, key, found));
     if (newest == null) {
-      return new Result(Manifest.empty(remote.startOffset()), -1);
+      return new Result(found, -1);
     }
-    Manifest found = newest.manifest().startingAt(remote.startOffset(), context.manifests()::page);
     PartitionLog log = leader.log();
     long start = log.logStartOffset();
     long end = log.logEndOffset();
@@ -82,12 +87,13 @@ final class Adoption {
     return prefix == null ? kept : kept.with(prefix.object(), prefix.meta().epochs());
   }
 
-  private Manifests.@Nullable Stored findNewest(Tiering tiering) {
+  private Manifests.@Nullable Stored findNewest(Tiering tiering, List<String> incomplete) {
     RemoteLog remote = tiering.log();
     Manifests.Stored newest;
     try {
       newest = context.manifests().findNewest(directory,
-          name -> name.generation() > tiering.deletedGeneration() && name.generation() <= tiering.generation());
+          name -> name.generation() > tiering.deletedGeneration() && name.generation() <= tiering.generation(), 0,
+          incomplete::add);
     } catch (BucketException e) {
       if (e.reason() != BucketException.Reason.CORRUPT || !remote.isEmpty()) {
         throw e;

@@ -1,12 +1,17 @@
 package io.ottla.broker.remote.upload;
 
 import io.ottla.broker.remote.bucket.Bucket;
+import io.ottla.broker.remote.bucket.BucketException;
 import io.ottla.broker.remote.format.Manifest;
 import io.ottla.broker.remote.format.ObjectKeys;
+import io.ottla.broker.remote.format.PageEntry;
 import io.ottla.broker.remote.format.RemoteObject;
+import io.ottla.broker.remote.status.RemoteStatus.Counter;
 import io.ottla.broker.remote.store.Manifests;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -37,9 +42,53 @@ final class DetachedObjects {
     if (!objects.isEmpty()) {
       Manifests.Stored stored = manifests.write(prefix, tiering.leaderEpoch(), 0, tiering.generation(),
           new Manifest(rest.startOffset(), rest.endOffset(), rest.epochs(), List.of(), objects), cluster::random);
+      context.status().add(Counter.CORRUPT_OBJECTS, 1);
       LOG.error("event=remote_records_detached manifest={} start={} end={} reason=\"{}\" effect=\"the records leave "
           + "the log, but stay in the bucket until this manifest is deleted\"", stored.key(), rest.startOffset(),
           rest.endOffset(), reason);
+    }
+  }
+
+  /** Protects the objects that an incomplete manifest names, and that the adopted manifest lacks. */
+  void addIncomplete(Tiering tiering, String key, Manifest adopted) {
+    Manifest manifest = unlessLost(() -> context.manifests().load(key));
+    if (manifest == null) {
+      return;
+    }
+    // A manifest cannot have a gap, so a lost page ends one detached manifest and starts the next.
+    List<RemoteObject> run = new ArrayList<>();
+    for (PageEntry page : manifest.pages()) {
+      List<RemoteObject> objects = unlessLost(() -> context.manifests().page(page));
+      if (objects == null) {
+        addRun(tiering, manifest, run, adopted);
+        run.clear();
+      } else {
+        run.addAll(objects);
+      }
+    }
+    run.addAll(manifest.objects());
+    addRun(tiering, manifest, run, adopted);
+  }
+
+  private void addRun(Tiering tiering, Manifest incomplete, List<RemoteObject> run, Manifest adopted) {
+    List<RemoteObject> own = run.stream().dropWhile(object -> object.endOffset() <= adopted.startOffset()
+        || object.equals(context.manifests().objectAt(adopted, object.baseOffset()))).toList();
+    if (!own.isEmpty()) {
+      add(tiering, new Manifest(own.getFirst().baseOffset(), own.getLast().endOffset(), incomplete.epochs(), List.of(),
+          own), incomplete.startOffset(), "their manifest names a missing or corrupt object");
+    }
+  }
+
+  private static <T> @Nullable T unlessLost(Supplier<T> load) {
+    try {
+      return load.get();
+    } catch (BucketException e) {
+      if (!Manifests.isLost(e)) {
+        throw e;
+      }
+      LOG.error("event=remote_manifest_unreadable reason=\"{}\" effect=\"the sweep deletes the objects that only this "
+          + "manifest or page names\"", e.getMessage());
+      return null;
     }
   }
 

@@ -2,9 +2,14 @@ package io.ottla.broker.remote.upload;
 
 import io.ottla.broker.log.PartitionLog;
 import io.ottla.broker.partition.LeaderOffsets;
+import java.util.function.IntConsumer;
 
-/** A leader's log, and its offsets at one moment. */
-record Leader(PartitionLog log, LeaderOffsets offsets, Fence fence) {
+/**
+ * A leader's log, and its offsets at one moment.
+ *
+ * @param onAdoptionAttempted see {@link io.ottla.broker.partition.LocalReplica#onAdoptionAttempted}
+ */
+record Leader(PartitionLog log, LeaderOffsets offsets, Fence fence, IntConsumer onAdoptionAttempted) {
   /** See {@link io.ottla.broker.partition.LocalReplica#fenceForAdoption}. */
   interface Fence {
     boolean stopAppends(int leaderEpoch, long logEndOffset);

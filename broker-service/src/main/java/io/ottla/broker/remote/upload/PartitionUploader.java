@@ -165,7 +165,11 @@ final class PartitionUploader {
     }
     RemoteLog remote = tiering.log();
     if (!tiering.isVerified()) {
-      return adopt(leader, tiering);
+      try {
+        return adopt(leader, tiering);
+      } finally {
+        leader.onAdoptionAttempted().accept(leader.epoch());
+      }
     }
     long start = cluster.allowsDeletion() ? retention.start(leader, remote) : remote.startOffset();
     if (start > remote.startOffset() && cluster.allowsDeletion()) {

@@ -48,6 +48,7 @@ public final class RemoteUploads implements RemoteTask, AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(RemoteUploads.class);
   private static final int WORKERS = 4;
   private static final int MAX_GARBAGE_KEYS = 20_000;
+  private static final long ADOPTION_POLL_MS = 1_000;
   private static final long SYNC_POLL_MS = 20;
   private static final long SYNC_RETRY_MS = 500;
 
@@ -79,6 +80,15 @@ public final class RemoteUploads implements RemoteTask, AutoCloseable {
   public void start() {
     var _ =
         timer.scheduleWithFixedDelay(this::check, context.intervalMs(), context.intervalMs(), TimeUnit.MILLISECONDS);
+    var _ = timer.scheduleWithFixedDelay(this::checkAdoptions, ADOPTION_POLL_MS, ADOPTION_POLL_MS,
+        TimeUnit.MILLISECONDS);
+  }
+
+  /** Starts an adoption before the next regular check, because the partition's producers wait for it. */
+  private void checkAdoptions() {
+    if (replicas.get().stream().anyMatch(LocalReplica::awaitsAdoption)) {
+      check();
+    }
   }
 
   /** Schedules each tiered partition that this broker leads or still has work for, and the pending deletions. */
@@ -206,7 +216,8 @@ public final class RemoteUploads implements RemoteTask, AutoCloseable {
     Leader leader() {
       LocalReplica current = replica;
       LeaderOffsets offsets = current.leads() && !current.dir().isHung() ? current.leaderOffsets() : null;
-      return offsets == null ? null : new Leader(current.log(), offsets, current::fenceForAdoption);
+      return offsets == null ? null
+          : new Leader(current.log(), offsets, current::fenceForAdoption, current::onAdoptionAttempted);
     }
 
     /** Returns false if the task is no longer needed. */

@@ -29,6 +29,8 @@ import io.ottla.common.wire.admin.CommitRemoteLogsRequest.Commit;
 import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 class PartitionUploaderTest {
   private final SimCluster cluster = new SimCluster(1, SimCluster.Bug.NONE);
@@ -396,6 +398,49 @@ class PartitionUploaderTest {
     Manifest detached = cluster.inspector().load(cluster.detachedManifests().getFirst());
     assertThat(detached).extracting(Manifest::startOffset, Manifest::endOffset).containsExactly(12L, 16L);
     cluster.verify(cluster.inspector(), detached);
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {true, false})
+  void theSweepSparesTheObjectsThatOnlyAnIncompleteManifestNames(boolean olderIsComplete) {
+    State copy = cluster.state();
+    upload(4);
+    upload(12);
+    List<RemoteObject> objects = cluster.objects();
+    RemoteObject last = objects.getLast();
+    cluster.bucket.remove(objects.get(olderIsComplete ? 1 : 0).key());
+    cluster.recoverQuorum(copy);
+    cluster.settle();
+    passSweep();
+    assertThat(cluster.objects()).doesNotContain(last);
+    assertThat(cluster.bucket.keys()).contains(last.key(), last.metaKey());
+    assertThat(cluster.detachedManifests()).map(key -> cluster.inspector().load(key).startOffset())
+        .containsOnly(olderIsComplete ? 8L : 0L);
+    assertThat(cluster.status.count(Counter.CORRUPT_OBJECTS)).isEqualTo(cluster.detachedManifests().size());
+  }
+
+  @Test
+  void aLostPageDoesNotPreventTheAdoptionOrTheDetachingOfTheOtherObjects() {
+    State copy = cluster.state();
+    upload(4);
+    upload(40);
+    RemoteObject last = cluster.objects().getLast();
+    cluster.bucket.remove(cluster.inspector().load(requireNonNull(cluster.remote().manifest())).pages().get(1).key());
+    cluster.recoverQuorum(copy);
+    cluster.settle();
+    passSweep();
+    assertThat(cluster.detachedManifests()).hasSize(2);
+    assertThat(cluster.bucket.keys()).contains(last.key());
+  }
+
+  @Test
+  void aFailedAdoptionAlsoReleasesTheProducers() {
+    recoverWithLaggingLeader();
+    try (var _ = cluster.bucket.fail(Reason.UNAVAILABLE, _ -> true)) {
+      assertThatThrownBy(cluster.leader().uploader::prepare).isInstanceOf(BucketException.class);
+    }
+    assertThat(cluster.leader().attemptedEpoch).isEqualTo(cluster.state().epoch());
+    assertThat(cluster.leader().fenced).isFalse();
   }
 
   @Test

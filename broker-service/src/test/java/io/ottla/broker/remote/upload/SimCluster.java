@@ -286,6 +286,7 @@ final class SimCluster {
     final Semaphore capacity = new Semaphore(1_000);
     PartitionUploader uploader;
     boolean fenced;
+    int attemptedEpoch = -1;
     /** The replica applies the metadata before the broker publishes the image. */
     State role = state();
     State image = state();
@@ -343,7 +344,7 @@ final class SimCluster {
               brokers.get(1 - number).log.logStartOffset()), (_, end) -> {
                 fenced = end == log.logEndOffset();
                 return fenced;
-              });
+              }, epoch -> attemptedEpoch = epoch);
     }
 
     @Override
