@@ -11,7 +11,6 @@ import io.ottla.cli.client.Topics.Summary;
 import io.ottla.cli.terminal.CommandFailure;
 import io.ottla.cli.terminal.Console;
 import io.ottla.cli.terminal.ExitCode;
-import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -141,7 +140,8 @@ final class ClusterState {
    * @param otherTopics whether the cluster already has topics, whose records a changed default must not delete
    */
   private void restoreDefaults(Map<String, String> stored, OptionalInt replicationFactor, boolean otherTopics) {
-    Map<String, String> defaults = new LinkedHashMap<>(stored);
+    Map<String, String> defaults =
+        BucketSettings.usable(stored, () -> BucketSettings.hasBucket(client), console::printErr);
     replicationFactor.ifPresent(factor -> defaults.put(DEFAULT_REPLICATION_FACTOR, Integer.toString(factor)));
     if (otherTopics) {
       for (JsonNode current : maintenance.brokerConfigs(Optional.empty())) {

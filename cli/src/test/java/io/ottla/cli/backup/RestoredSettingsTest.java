@@ -51,6 +51,15 @@ class RestoredSettingsTest {
   }
 
   @Test
+  void aClusterWithoutABucketGetsNoSettingOrDefaultOfTieredStorage() {
+    Map<String, String> stored = Map.of("log.remote.storage.enable", "true", "log.remote.backup.enable", "true",
+        "local.retention.ms", "1", "remote.flush.ms", "1", "log.retention.ms", "2");
+    assertThat(BucketSettings.usable(stored, () -> true, notes::add)).isEqualTo(stored);
+    assertThat(BucketSettings.usable(stored, () -> false, notes::add)).containsOnlyKeys("log.retention.ms");
+    assertThat(notes).hasSize(4);
+  }
+
+  @Test
   void aCompactedTopicThatTheTargetsDefaultHasTieredIsUntieredBeforeLoading() {
     described.addObject().put("name", "remote.storage.enable").put("value", "true");
     RestoredSettings settings = settings(Map.of("cleanup.policy", "compact"), 1);
