@@ -7,6 +7,7 @@ import io.ottla.common.metadata.MetadataImage;
 import io.ottla.common.metadata.ThrottleRate;
 import io.ottla.common.metadata.settings.BrokerConfigs;
 import io.ottla.common.metadata.settings.ConfigKey;
+import io.ottla.common.metadata.settings.RemoteConfigs;
 import io.ottla.common.metadata.settings.ThrottleConfigs;
 import io.ottla.common.wire.admin.AlterTopicConfigsRequest.Change;
 import java.util.Optional;
@@ -18,12 +19,12 @@ final class KafkaConfigs {
   }
 
   /**
-   * Returns whether a valid value is dropped, because the setting has no effect and the cluster's metadata level is too
+   * Returns whether a valid value is dropped, because the value has no effect and the cluster's metadata level is too
    * low to store it. Tools that copy topics from Apache Kafka send such settings, and must work during an upgrade.
    */
   static boolean isDropped(Optional<ConfigKey> key, String value, int level) {
-    return key.filter(known -> known.level() > level && known.withoutEffect() != null)
-        .flatMap(known -> known.canonical(value)).isPresent();
+    return key.filter(known -> known.level() > level).flatMap(known -> known.canonical(value)
+        .filter(canonical -> known.withoutEffect() != null || RemoteConfigs.isDefault(known, canonical))).isPresent();
   }
 
   /** Rejects one of Kafka's throttle settings where it cannot take effect. A deletion is always accepted. */
