@@ -47,7 +47,8 @@ public final class StorageCommand extends CommandGroup {
 
   @Command(name = "adopt",
       description = "Confirm that a restore's source is gone, so that retention and deletion apply to its objects.",
-      footer = {"", "Examples:", "  ottla storage adopt SOURCE_CLUSTER_ID", "",
+      footer = {"", "Examples:", "  ottla storage adopt SOURCE_CLUSTER_ID",
+          "  ottla storage adopt SOURCE_CLUSTER_ID --server http://new-cluster:8082", "",
           "Never adopt in a drill: this cluster would delete records that the running source still needs. "
               + "`ottla storage status` lists the sources."})
   static final class Adopt extends ClientCommand {
