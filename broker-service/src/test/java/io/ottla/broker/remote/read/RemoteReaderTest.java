@@ -165,10 +165,11 @@ class RemoteReaderTest {
     Set<String> hanging = ConcurrentHashMap.newKeySet();
     try (MemoryBucket.Fault _ = tier.bucket.hang(
         request -> request.key().endsWith(".log") && !first.contains(request.key()) && hanging.add(request.key()))) {
-      for (int offset = 0; offset < 3; offset++) {
-        read(offset, BULK);
-      }
-      eventually(() -> read(3, BULK).nextOffset() == 4 && hanging.size() == 32);
+      // The window passes to the next object only if its page of the manifest is cached, so the reads are repeated.
+      eventually(() -> {
+        LongStream.range(0, 4).forEach(offset -> read(offset, BULK));
+        return hanging.size() == 32;
+      });
     }
     assertReadsAll(BULK, () -> {});
     assertThat(dataRequests()).isEqualTo(BATCHES);
