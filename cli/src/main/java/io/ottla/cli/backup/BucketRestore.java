@@ -10,7 +10,9 @@ import io.ottla.cli.terminal.CommandFailure;
 import io.ottla.cli.terminal.Console;
 import io.ottla.cli.terminal.ExitCode;
 import java.io.IOException;
+import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -32,6 +34,7 @@ final class BucketRestore implements QueueTopics {
   private final ClusterState state;
   private final TopicRestore settings;
   private final BucketTopics bucket;
+  private final DownloadWatch downloads;
   private final List<JsonNode> wanted;
   private final List<Summary> existing;
   private final Set<String> existingNames;
@@ -40,7 +43,7 @@ final class BucketRestore implements QueueTopics {
   private boolean complete = true;
 
   BucketRestore(Console console, ClusterClient client, Credentials credentials, String url, JsonNode checkpoint,
-      Restore.Options options) {
+      Restore.Options options, Duration downloadTimeout) {
     this.console = console;
     this.client = client;
     this.checkpoint = checkpoint;
@@ -49,6 +52,7 @@ final class BucketRestore implements QueueTopics {
     this.state = new ClusterState(console, client, credentials);
     this.settings = new TopicRestore(console, client, checkpoint, options, RestoredSettings::fromBucket);
     this.bucket = new BucketTopics(client, checkpoint, settings);
+    this.downloads = new DownloadWatch(console, client, downloadTimeout);
     this.wanted = Restore.wanted(checkpoint.path("topics"), options.only());
     this.existing = new Topics(client).list();
     this.existingNames = existing.stream().map(Summary::name).collect(Collectors.toSet());
@@ -78,7 +82,8 @@ final class BucketRestore implements QueueTopics {
     state.restoreBeforeTopics(checkpoint, registry, options,
         existing.stream().filter(topic -> !unfinished.containsKey(topic.name())).toList());
     restoreTopics(unfinished);
-    console.print("restored " + unfinished.size() + " topics");
+    console.print(
+        "restored " + unfinished.keySet().stream().filter(name -> !downloads.isStalled(name)).count() + " topics");
     createQueues();
     state.restoreAfterTopics();
     return finish();
@@ -139,18 +144,20 @@ final class BucketRestore implements QueueTopics {
   }
 
   private void awaitEarlierDownloads() throws InterruptedException {
-    for (Map.Entry<String, BucketTopic> topic : topics.entrySet()) {
-      if (existingNames.contains(topic.getKey()) && BucketTopic.isCopy(topic.getValue().entry())) {
-        topic.setValue(bucket.asDownloaded(topic.getValue(), console));
-      }
-    }
+    List<String> earlier = copies(topics.values()).stream().filter(existingNames::contains).toList();
+    downloads.await(earlier);
+    earlier.forEach(name -> topics.put(name, bucket.asDownloaded(inspected(name), downloads)));
+  }
+
+  private static List<String> copies(Collection<BucketTopic> all) {
+    return all.stream().filter(topic -> BucketTopic.isCopy(topic.entry())).map(BucketTopic::name).toList();
   }
 
   /** Returns the selected topics that are missing, or that an interrupted run has left paused. */
   private Map<String, BucketTopic> unfinished() {
     Map<String, BucketTopic> unfinished = new LinkedHashMap<>();
     for (JsonNode entry : wanted) {
-      BucketTopic topic = topic(Restore.name(entry));
+      BucketTopic topic = inspected(Restore.name(entry));
       if (!existingNames.contains(topic.name()) || settings.isPaused(topic.name())) {
         unfinished.put(topic.name(), topic);
       } else {
@@ -171,9 +178,10 @@ final class BucketRestore implements QueueTopics {
       groups.reportLowered(unfinished, console::printErr);
       groups.restore(client, unfinished, "and run the restore again");
       List<StoredQueue> queues = queues();
+      downloads.await(copies(unfinished.values()));
       for (BucketTopic topic : unfinished.values()) {
-        if (BucketTopic.isCopy(topic.entry())) {
-          bucket.awaitDownload(topic.name(), console);
+        if (downloads.isStalled(topic.name())) {
+          continue; // it stays paused, so that a later run completes it
         }
         if (!Restore.isUsed(topic.entry(), queues)) {
           settings.resume(topic.entry(), topic);
@@ -212,7 +220,7 @@ final class BucketRestore implements QueueTopics {
   }
 
   private void reportLowered(StoredQueue queue) {
-    BucketTopic topic = topic(queue.topic());
+    BucketTopic topic = inspected(queue.topic());
     for (int partition = 0; partition < topic.partitionCount(); partition++) {
       topic.reportIfLowered(queue.title() + " in " + topic.name() + "-" + partition, partition,
           queue.nextOffset(partition), console::printErr);
@@ -254,7 +262,7 @@ final class BucketRestore implements QueueTopics {
   }
 
   private int exitCode() {
-    return complete ? ExitCode.OK : ExitCode.PARTLY_DONE;
+    return complete && downloads.stalledTopics().isEmpty() ? ExitCode.OK : ExitCode.PARTLY_DONE;
   }
 
   @Override
@@ -262,13 +270,25 @@ final class BucketRestore implements QueueTopics {
     return topics;
   }
 
+  private BucketTopic inspected(String name) {
+    return Objects.requireNonNull(topics.get(name));
+  }
+
+  private void requireDownloaded(String name) {
+    if (downloads.isStalled(name)) {
+      throw new CommandFailure(ExitCode.PARTLY_DONE, "the download of topic " + name + " is incomplete");
+    }
+  }
+
   @Override
   public BucketTopic topic(String name) {
-    return Objects.requireNonNull(topics.get(name));
+    requireDownloaded(name);
+    return inspected(name);
   }
 
   @Override
   public @Nullable BucketTopic letters(String name, List<String> warnings) {
+    requireDownloaded(name);
     if (!name.isEmpty() && !topics.containsKey(name)) {
       warnings.add("cannot redrive its dead letters, because topic " + name + " was not restored from the bucket");
     }

@@ -7,7 +7,6 @@ import io.ottla.cli.client.Reply;
 import io.ottla.cli.client.Topics;
 import io.ottla.cli.client.Topics.NewTopic;
 import io.ottla.cli.terminal.CommandFailure;
-import io.ottla.cli.terminal.Console;
 import io.ottla.cli.terminal.ExitCode;
 import io.ottla.cli.terminal.Json;
 import java.time.Duration;
@@ -16,13 +15,11 @@ import java.util.List;
 
 /** A client for the routes with which brokers restore a topic from their bucket. */
 final class BucketTopics {
-  private static final String PATH = "/storage/restored-topics";
+  static final String PATH = "/storage/restored-topics";
   private static final int EXISTS_CODE = 40_002;
   private static final int CORRUPT_CODE = 50_002;
   /** The broker lists the objects of all partitions before it responds. */
   private static final Duration LISTING_LIMIT = Duration.ofMinutes(30);
-  private static final Duration POLL_INTERVAL = Duration.ofMillis(250);
-  private static final int POLLS_PER_NOTICE = 120;
 
   private final ClusterClient client;
   private final JsonNode checkpoint;
@@ -72,30 +69,17 @@ final class BucketTopics {
     return new BucketTopic(entry, ClusterClient.checked(reply).json().path("partitions").valueStream().toList());
   }
 
-  /** Limits a compacted topic to the records of an earlier download, because a running source has newer copies. */
-  BucketTopic asDownloaded(BucketTopic topic, Console console) throws InterruptedException {
-    awaitDownload(topic.name(), console);
+  /**
+   * Limits a compacted topic to the records of an earlier download, because a running source has newer copies. A
+   * stalled partition reports no offsets, so it keeps the end of the source's copy.
+   */
+  BucketTopic asDownloaded(BucketTopic topic, DownloadWatch downloads) {
     List<JsonNode> partitions = new ArrayList<>();
     for (int partition = 0; partition < topic.partitionCount(); partition++) {
-      partitions.add(topic.partitions().get(partition).<ObjectNode>deepCopy().put("end_offset",
-          Math.min(topic.end(partition), new Topics(client).offsets(topic.name(), partition).highWatermark())));
+      long end = downloads.isStalled(topic.name(), partition) ? topic.end(partition)
+          : Math.min(topic.end(partition), new Topics(client).offsets(topic.name(), partition).highWatermark());
+      partitions.add(topic.partitions().get(partition).<ObjectNode>deepCopy().put("end_offset", end));
     }
     return new BucketTopic(topic.entry(), partitions);
-  }
-
-  /** Waits until the leaders have downloaded all partitions of a compacted topic. */
-  void awaitDownload(String topic, Console console) throws InterruptedException {
-    for (int polls = 1;; polls++) {
-      int left = client.get(PATH + "/" + ClusterClient.segment(topic))
-          .path("downloading_partitions").size();
-      if (left == 0) {
-        return;
-      }
-      if (polls % POLLS_PER_NOTICE == 0) {
-        console.printErr("waiting for the download of " + left + " partitions of topic " + topic
-            + "; `ottla storage status " + topic + "` shows its errors");
-      }
-      Thread.sleep(POLL_INTERVAL);
-    }
   }
 }

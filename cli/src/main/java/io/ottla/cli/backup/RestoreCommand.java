@@ -3,10 +3,12 @@ package io.ottla.cli.backup;
 import com.fasterxml.jackson.databind.JsonNode;
 import io.ottla.cli.client.ClusterClient;
 import io.ottla.cli.command.ClientCommand;
+import io.ottla.cli.command.Durations;
 import io.ottla.cli.terminal.CommandFailure;
 import io.ottla.cli.terminal.ExitCode;
 import java.io.IOException;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -34,6 +36,9 @@ import picocli.CommandLine.Parameters;
         "Queues and subscriptions deliver only the records that were unsettled. Each subscription is paused and gets a "
             + "new secret, which is printed once. Do not produce to its topic until the restore has finished."})
 public final class RestoreCommand extends ClientCommand {
+  /** Exceeds the time after which a broker reports that the request for one object has timed out. */
+  private static final Duration DOWNLOAD_TIMEOUT = Duration.ofMinutes(2);
+
   @Parameters(paramLabel = "DIRECTORY|s3://BUCKET/PREFIX")
   private String source = "";
   @Option(names = "--cluster-id", paramLabel = "ID",
@@ -41,6 +46,10 @@ public final class RestoreCommand extends ClientCommand {
   private @Nullable String clusterId;
   @Option(names = "--dry-run", description = "Show what a restore from a bucket would do, and change nothing.")
   private boolean dryRun;
+  @Option(names = "--download-timeout", paramLabel = "DURATION", converter = Durations.class,
+      description = "How long the download of compacted topics from a bucket may make no progress, before the command "
+          + "restores the rest and exits with code 8. Default: 2m.")
+  private @Nullable Duration downloadTimeout;
   @Option(names = "--topic", paramLabel = "TOPIC", description = "Restore only this topic; repeatable.")
   private List<String> topics = new ArrayList<>();
   @Option(names = {"--replication-factor",
@@ -79,6 +88,10 @@ public final class RestoreCommand extends ClientCommand {
     if (!fromBucket && (dryRun || clusterId != null)) {
       throw new IllegalArgumentException("--dry-run and --cluster-id require a source of the form s3://BUCKET/PREFIX");
     }
+    if (downloadTimeout != null
+        && (!fromBucket || downloadTimeout.isZero() || downloadTimeout.compareTo(Duration.ofDays(1)) > 0)) {
+      throw new IllegalArgumentException("--download-timeout must be from 1ms to 24h, and requires a bucket");
+    }
     if (dryRun && (onlyUsers || onlyQueues)) {
       throw new IllegalArgumentException("--dry-run cannot be combined with --only-users or --only-queues");
     }
@@ -106,8 +119,8 @@ public final class RestoreCommand extends ClientCommand {
     BucketCheckpoints checkpoints = new BucketCheckpoints(client, () -> server.checkpointSecrets(context()));
     JsonNode checkpoint = checkpoints.read(checkpoints.source(source, Optional.ofNullable(clusterId)),
         !withoutUsers && !onlyQueues && topics.isEmpty(), console());
-    BucketRestore restore =
-        new BucketRestore(console(), client, server.credentials(context()), source, checkpoint, options);
+    BucketRestore restore = new BucketRestore(console(), client, server.credentials(context()), source, checkpoint,
+        options, downloadTimeout == null ? DOWNLOAD_TIMEOUT : downloadTimeout);
     if (onlyUsers) {
       return restore.restoreUsers();
     }

@@ -110,8 +110,8 @@ final class CopyDownload {
     // The restore has lowered the group offsets only to the end of the original copy.
     if (newest == null || newest.manifest().endOffset() < wanted.endOffset()) {
       throw new BucketException(Reason.MISSING,
-          "The copy is incomplete, and has no successor. Delete the topic and repeat the restore. "
-              + missing.getMessage());
+          "The copy is incomplete, and has no successor. Put the object back, or delete the topic and repeat the "
+              + "restore with --topic. " + missing.getMessage());
     }
     copy = newest.manifest();
     if (copy.endOffset() < log.logEndOffset()) {
@@ -188,7 +188,7 @@ final class CopyDownload {
 
   private static OttlaException replaced() {
     return ErrorCode.REMOTE_OBJECT_CORRUPT.exception("The source cluster has compacted and replaced its copy during "
-        + "the download. Delete the topic and repeat the restore. A higher file.delete.delay.ms on the source topic "
-        + "keeps a replaced copy for longer.");
+        + "the download. Delete the topic and repeat the restore with --topic. A higher file.delete.delay.ms on the "
+        + "source topic keeps a replaced copy for longer.");
   }
 }

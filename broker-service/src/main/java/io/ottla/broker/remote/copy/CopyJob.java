@@ -33,7 +33,8 @@ import org.slf4j.LoggerFactory;
 final class CopyJob implements Steps {
   private static final Logger LOG = LoggerFactory.getLogger(CopyJob.class);
   private static final long FIRST_RETRY_MS = 100;
-  private static final long MAX_CORRUPTION_RETRY_MS = 600_000;
+  private static final long MAX_RETRY_MS = 30_000;
+  private static final long MAX_REPLACED_RETRY_MS = 600_000;
   private static final long REPLICATION_POLL_MS = 10;
 
   private final CompactedLeader leader;
@@ -111,8 +112,7 @@ final class CopyJob implements Steps {
           waiting.forEach(sync -> sync.completeExceptionally(e));
         }
         pauseMs = retryMs;
-        // A download that has failed permanently transfers many objects in each attempt.
-        retryMs = Math.min(2 * retryMs, isCorruption(e) ? MAX_CORRUPTION_RETRY_MS : services.intervalMs());
+        retryMs = Math.min(2 * retryMs, maxRetryMs(e, services.intervalMs()));
       }
       sweep();
       awaitWakeUp(pauseMs);
@@ -151,9 +151,14 @@ final class CopyJob implements Steps {
     failure = messageOf(e);
   }
 
-  private static boolean isCorruption(RuntimeException e) {
-    return e instanceof OttlaException rejection ? rejection.code() == ErrorCode.REMOTE_OBJECT_CORRUPT
-        : e instanceof BucketException bucket && bucket.reason() == BucketException.Reason.CORRUPT;
+  /**
+   * A download whose copy was replaced fails permanently, and transfers many objects in each attempt. An operator can
+   * repair a missing or corrupt object, and the next restore then waits only briefly for the download to continue.
+   */
+  static long maxRetryMs(RuntimeException e, long intervalMs) {
+    return e instanceof OttlaException rejection && rejection.code() == ErrorCode.REMOTE_OBJECT_CORRUPT
+        ? MAX_REPLACED_RETRY_MS
+        : Math.min(intervalMs, MAX_RETRY_MS);
   }
 
   static String messageOf(Throwable e) {

@@ -3,6 +3,7 @@ package io.ottla.broker.remote.copy;
 import static io.ottla.broker.remote.copy.CopiedPartition.DELETE_DELAY_MS;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.assertj.core.api.Assertions.catchRuntimeException;
 
 import io.ottla.broker.log.Batches;
 import io.ottla.broker.partition.AppendOutcome;
@@ -256,5 +257,20 @@ class CopyDownloadTest {
     drill.replicas.change(new RemoteRecord.Adoption("running"));
     drill.sweepAfter(DELETE_DELAY_MS);
     assertThat(source.bucket.keys()).doesNotContainAnyElementsOf(ofSource);
+  }
+
+  @Test
+  void aDownloadContinuesSoonAfterACorruptObjectIsRepaired() {
+    source.fill("a", 20);
+    CopiedPartition target = restored();
+    String key = source.bucket.keys().stream().filter(one -> one.endsWith(".log")).toList().getLast();
+    byte[] intact = source.bucket.bytes(key).clone();
+    source.bucket.corrupt(key, 70);
+    RuntimeException failure = catchRuntimeException(target::download);
+    assertThat(failure).hasMessageContainingAll(key, "is corrupt");
+    assertThat(CopyJob.maxRetryMs(failure, 3_600_000)).isEqualTo(30_000);
+    source.bucket.store(key, intact);
+    target.download();
+    assertRestored(target);
   }
 }
