@@ -1,5 +1,6 @@
 package io.ottla.cli;
 
+import static com.github.tomakehurst.wiremock.client.WireMock.containing;
 import static com.github.tomakehurst.wiremock.client.WireMock.get;
 import static com.github.tomakehurst.wiremock.client.WireMock.noContent;
 import static com.github.tomakehurst.wiremock.client.WireMock.okJson;
@@ -34,6 +35,7 @@ class BucketRestoreRepeatTest {
   private static final String C = StubbedServer.CLUSTER;
   private static final String DOWNLOAD = "/storage/restored-topics/prices";
   private static final String CREDENTIALS = "/cluster/v1/credentials";
+  private static final String COMPLETION = "/storage/clusters/c0/restored";
   private static final String CHECKPOINT = """
       {"checkpoint":{"format":2,"cluster_id":"c0","configs":{"num.partitions":"3"},%s
        "security":{"users":[{"name":"alice","verifier":"v"}],"newAcls":[{"principal":"User:alice"}]},
@@ -50,8 +52,8 @@ class BucketRestoreRepeatTest {
 
   @BeforeEach
   void bucketAndCluster() {
-    SERVER.answer("/storage/clusters", """
-        {"url":"s3://logs","cluster_id":"c1","clusters":[{"cluster_id":"c0"}]}""");
+    completed(false);
+    SERVER.stubFor(post(COMPLETION).willReturn(noContent()));
     SERVER.answer("/storage/clusters/c0/checkpoint", CHECKPOINT.formatted(""));
     SERVER.stubFor(post("/storage/restored-topics").willReturn(okJson("""
         {"partitions":[{"partition_id":0,"end_offset":10},{"partition_id":1,"end_offset":10}]}""")));
@@ -64,6 +66,11 @@ class BucketRestoreRepeatTest {
     SERVER.answer("/topics/prices/partitions/0/offsets", "{\"end_offset\":10}");
     existing(List.of(), "prices", "orders");
     downloaded();
+  }
+
+  private static void completed(boolean restored) {
+    SERVER.answer("/storage/clusters", """
+        {"url":"s3://logs","cluster_id":"c1","clusters":[{"cluster_id":"c0","is_restored":%s}]}""".formatted(restored));
   }
 
   private static void existing(List<String> topics, String... paused) {
@@ -150,11 +157,14 @@ class BucketRestoreRepeatTest {
     assertThat(restore(ExitCode.PARTLY_DONE, "").err()).containsOnlyOnce("The object k is corrupt.");
     assertThat(changed("/consumer-groups/g/offsets", "\"offset\":7")).isTrue();
     assertThat(resumed("orders")).isTrue();
+    assertThat(changed(COMPLETION)).isTrue();
 
+    completed(true);
     existing(List.of("prices", "orders"), "prices");
     downloaded();
     assertThat(restore(ExitCode.OK, "").out()).contains("restored topic prices");
     assertThat(resumed("prices")).isTrue();
+    assertThat(changed(CREDENTIALS)).isFalse();
   }
 
   @Test
@@ -185,5 +195,55 @@ class BucketRestoreRepeatTest {
     assertThat(changed("/queues")).isFalse();
     assertThat(resumed("orders") || resumed("prices")).isFalse();
     assertThat(changed(CREDENTIALS, "verifier")).isTrue();
+  }
+
+  @Test
+  void onlyTheLastRequestOfAWholeRestoreRecordsItsCompletion() throws IOException {
+    restore(ExitCode.OK, "");
+    assertThat(changes().getLast()).startsWith(COMPLETION);
+    for (String partial : List.of("--dry-run", "--topic orders", "--only-users")) {
+      restore(ExitCode.OK, partial);
+      assertThat(changed(COMPLETION)).as(partial).isFalse();
+    }
+    SERVER.stubFor(post(CREDENTIALS).withRequestBody(containing("verifier"))
+        .willReturn(jsonResponse("{\"message\":\"denied\"}", 403)));
+    restore(ExitCode.FAILED, "");
+    assertThat(changed(COMPLETION)).isFalse();
+  }
+
+  @Test
+  void aRepeatAfterTheCompletionUndoesNoDeletion() throws IOException {
+    completed(true);
+    existing(List.of("prices"));
+    Outcome outcome = restore(ExitCode.OK, "");
+    assertThat(changes()).isEmpty();
+    assertThat(outcome.out()).contains("restored 0 topics");
+    assertThat(outcome.err()).contains("--topic: orders", "--recreate-deleted");
+    assertThat(restore(ExitCode.OK, "--dry-run").out()).contains("would restore 0 topics");
+  }
+
+  /** The stub has no registry, so any import of schemas would fail the run. */
+  @Test
+  void aRepeatThatCompletesAPausedTopicRestoresNothingElse() throws IOException {
+    SERVER.answer("/storage/clusters/c0/checkpoint", CHECKPOINT.formatted("""
+        "registry":{},"queues":[{"name":"a","topic":"orders"}],"group_configs":[{"group_id":"g","configs":{}}],"""));
+    completed(true);
+    existing(List.of("prices"), "prices");
+    restore(ExitCode.OK, "");
+    assertThat(resumed("prices")).isTrue();
+    assertThat(changes()).allMatch(change -> change.contains("prices"));
+  }
+
+  @Test
+  void anExplicitRequestRestoresWhatWasDeleted() throws IOException {
+    completed(true);
+    existing(List.of("prices"));
+    restore(ExitCode.OK, "--topic orders");
+    assertThat(changes()).isNotEmpty().allMatch(change -> change.contains("orders"));
+    restore(ExitCode.OK, "--only-users");
+    assertThat(changed(CREDENTIALS, "verifier")).isTrue();
+    restore(ExitCode.OK, "--recreate-deleted");
+    assertThat(List.of(changed("/storage/restored-topics", "orders"), changed(CREDENTIALS, "verifier"),
+        changed("num.partitions"))).containsOnly(true);
   }
 }

@@ -45,6 +45,7 @@ class BucketRestoreTest {
         .forEach(list -> SERVER.answer(C + list, "{\"data\":[]}"));
     SERVER.stubFor(post(C + "/topics/t/configs:alter").willReturn(okJson("{}")));
     SERVER.stubFor(put(OFFSETS).willReturn(noContent()));
+    SERVER.stubFor(post("/storage/clusters/c0/restored").willReturn(noContent()));
   }
 
   private Outcome restore(String options) {

@@ -3,6 +3,7 @@ package io.ottla.cluster;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import io.ottla.broker.remote.bucket.Content;
 import io.ottla.broker.remote.s3.S3Bucket;
 import io.ottla.cli.client.ClusterClient;
 import io.ottla.cli.local.DataDirectory;
@@ -153,12 +154,42 @@ class DisasterRecoveryIT {
     drill.commit("orders", 4);
     assertThat(drill.ottla("restore", url())).contains("restored 0 topics");
     assertThat(drill.committed()).containsEntry("orders", 4L).containsEntry("scratch", 0L);
+    repeatAfterDeletions(drill);
 
     drill.ottla("topics", "delete-records", "orders", "--partition", "0:9", "--yes");
     drill.ottla("topics", "delete", "prices", "--yes");
     drill.follow("Upload everything");
     drill.destroy();
     assertThat(sourceObjects()).containsAll(objects);
+  }
+
+  /** Only an explicit request undoes the deletions, and a corrupt object delays only its own topic. */
+  private void repeatAfterDeletions(Site drill) {
+    drill.ottla("topics", "delete", "prices", "--yes");
+    drill.ottla("users", "delete", "alice");
+    assertThat(drill.ottla("restore", url())).contains("restored 0 topics");
+    assertThat(drill.ottla("topics", "list")).doesNotContain("prices");
+    assertThat(drill.ottla("users", "list")).doesNotContain("alice");
+
+    invertCopies();
+    InProcessCli stalled = drill.run("restore", url(), "--recreate-deleted", "--download-timeout", "6s");
+    assertThat(stalled.exitCode()).as(stalled.err()).isEqualTo(ExitCode.PARTLY_DONE);
+    assertThat(stalled.err()).contains("prices-0 has made no progress", "is corrupt");
+    assertThat(stalled.out()).contains("restored 1 users");
+    invertCopies();
+    assertThat(drill.ottla("restore", url())).contains("restored topic prices");
+    assertThat(drill.ottla("consume", "prices", "--from-beginning", "--raw")).hasLineCount(6);
+  }
+
+  /** Corrupts the objects of the source's copies, or repairs them on the second call. */
+  private void invertCopies() {
+    try (S3Bucket bucket = SeaweedFs.shared().open(prefix)) {
+      for (String key : sourceObjects().stream().filter(one -> one.contains("/copy/")).toList()) {
+        byte[] bytes = bucket.read(key, 1 << 20);
+        bytes[0] ^= 1;
+        bucket.put(key, Content.of(bytes));
+      }
+    }
   }
 
   private void checkState(Site site) throws IOException {

@@ -10,11 +10,14 @@ import io.ottla.broker.remote.bucket.BucketException;
 import io.ottla.broker.security.RequestContext;
 import io.ottla.common.error.ErrorCode;
 import io.ottla.common.memory.HeldMemory;
+import io.ottla.common.metadata.MetadataLevel;
 import io.ottla.common.security.AclOperation;
 import io.ottla.common.security.access.Audit;
+import io.ottla.common.wire.admin.CompleteRestoreRequest;
 import io.ottla.formats.security.NodeSecret;
 import java.time.Instant;
 import java.util.List;
+import java.util.Set;
 import java.util.function.Function;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -34,8 +37,11 @@ public final class CheckpointAdmin {
   public record Storage(String url, CheckpointStore store, CheckpointSecrets secrets,
       Supplier<List<NodeSecret>> brokerSecrets) {}
 
-  /** @param checkpointAt the time of the cluster's newest checkpoint */
-  public record StoredCluster(String clusterId, Instant checkpointAt) {}
+  /**
+   * @param checkpointAt the time of the cluster's newest checkpoint
+   * @param restored whether its restore into this cluster has run to its end
+   */
+  public record StoredCluster(String clusterId, Instant checkpointAt, boolean restored) {}
 
   /** @param clusterId the id of this cluster */
   public record Clusters(String url, String clusterId, List<StoredCluster> clusters) {}
@@ -49,10 +55,25 @@ public final class CheckpointAdmin {
   /** Returns the clusters that have checkpoints below this broker's prefix. */
   public Clusters clusters(RequestContext context) {
     AuthorizedAdmin cluster = admin.forClient(context);
-    return read(cluster, at -> new Clusters(at.url(), cluster.clusterId(), at.store().clusterIds().stream()
-        .flatMap(id -> at.store().list(id).stream().limit(1)
-            .map(newest -> new StoredCluster(id, Instant.ofEpochMilli(newest.timeMs()))))
-        .toList()));
+    return read(cluster, at -> {
+      cluster.requireLatest(); // a restore that misses a completion would undo the deletions since
+      Set<String> restored = cluster.image().remote().restoredClusters();
+      return new Clusters(at.url(), cluster.clusterId(), at.store().clusterIds().stream()
+          .flatMap(id -> at.store().list(id).stream().limit(1)
+              .map(newest -> new StoredCluster(id, Instant.ofEpochMilli(newest.timeMs()), restored.contains(id))))
+          .toList());
+    });
+  }
+
+  /** Records that the restore of another cluster has run to its end. */
+  public void completeRestore(RequestContext context, String clusterId) {
+    AuthorizedAdmin cluster = admin.forClient(context);
+    cluster.requireOnCluster(AclOperation.ALTER);
+    cluster.requireLevel(MetadataLevel.RELEASE_0_3, "A restore from a bucket");
+    if (!CheckpointStore.isClusterId(clusterId)) {
+      throw ErrorCode.INVALID_REQUEST.exception("The source is not a valid cluster id.");
+    }
+    cluster.administer(new CompleteRestoreRequest(clusterId));
   }
 
   /** Returns a cluster's newest intact checkpoint. Its credentials stay encrypted. */

@@ -25,20 +25,37 @@ final class BucketCheckpoints {
   private final ClusterClient client;
   private final Supplier<List<NodeSecret>> secrets;
 
+  /** @param restored whether the source's restore into this cluster has already run to its end */
+  record Source(String clusterId, boolean restored) {}
+
   /** @param secrets returns the secrets that may decrypt the credentials; it is called only if there are any */
   BucketCheckpoints(ClusterClient client, Supplier<List<NodeSecret>> secrets) {
     this.client = client;
     this.secrets = secrets;
   }
 
-  /** Returns the id of the cluster to restore, which is the requested one or else the only other one at the URL. */
-  String source(String url, Optional<String> requested) {
+  /** Returns the cluster to restore, which is the requested one or else the only other one at the URL. */
+  Source source(String url, Optional<String> requested) {
     Reply reply = client.read(PATH, ClusterClient.JSON);
     if (reply.status() == 404) {
       throw new CommandFailure(ExitCode.FAILED, "the broker's version cannot restore from a bucket",
           "upgrade all nodes, then run: ottla features upgrade");
     }
-    return select(ClusterClient.checked(reply).json(), url, requested);
+    JsonNode listing = ClusterClient.checked(reply).json();
+    String selected = select(listing, url, requested);
+    return new Source(selected, listing.path("clusters").valueStream()
+        .anyMatch(one -> id(one).equals(selected) && one.path("is_restored").asBoolean()));
+  }
+
+  /** Records in the cluster's metadata that the restore of a source has run to its end. */
+  void recordCompletion(Source source) {
+    try {
+      ClusterClient
+          .checked(client.write("POST", PATH + "/" + ClusterClient.segment(source.clusterId()) + "/restored", ""));
+    } catch (CommandFailure failure) {
+      throw new CommandFailure(failure.exitCode(), "the restore has ended, but cannot record that: " + failure.text(),
+          "run the same command again before you delete any restored topic, user or ACL");
+    }
   }
 
   static String select(JsonNode listing, String url, Optional<String> requested) {

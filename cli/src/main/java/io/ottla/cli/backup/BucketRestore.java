@@ -114,7 +114,8 @@ final class BucketRestore implements QueueTopics {
         topics.put(Restore.name(entry), bucket.inspect(entry));
       } catch (CommandFailure failure) {
         if (failure.exitCode() == ExitCode.PARTLY_DONE) {
-          warn("topic " + Restore.name(entry) + " cannot be restored: " + failure.text());
+          warn("topic " + Restore.name(entry) + " cannot be restored: " + failure.text()
+              + " After you have repaired its objects, restore it with --topic.");
           wanted.remove(entry);
           continue;
         }

@@ -50,6 +50,10 @@ public final class RestoreCommand extends ClientCommand {
       description = "How long the download of compacted topics from a bucket may make no progress, before the command "
           + "restores the rest and exits with code 8. Default: 2m.")
   private @Nullable Duration downloadTimeout;
+  @Option(names = "--recreate-deleted",
+      description = "Repeat a completed restore from a bucket in full. This re-creates the topics, queues, schemas, "
+          + "users, API keys and ACLs that were deleted since, and applies the cluster defaults again.")
+  private boolean recreateDeleted;
   @Option(names = "--topic", paramLabel = "TOPIC", description = "Restore only this topic; repeatable.")
   private List<String> topics = new ArrayList<>();
   @Option(names = {"--replication-factor",
@@ -88,6 +92,10 @@ public final class RestoreCommand extends ClientCommand {
     if (!fromBucket && (dryRun || clusterId != null)) {
       throw new IllegalArgumentException("--dry-run and --cluster-id require a source of the form s3://BUCKET/PREFIX");
     }
+    if (recreateDeleted && (!fromBucket || onlyUsers || onlyQueues)) {
+      throw new IllegalArgumentException(
+          "--recreate-deleted requires a bucket, and cannot be combined with --only-users or --only-queues");
+    }
     if (downloadTimeout != null
         && (!fromBucket || downloadTimeout.isZero() || downloadTimeout.compareTo(Duration.ofDays(1)) > 0)) {
       throw new IllegalArgumentException("--download-timeout must be from 1ms to 24h, and requires a bucket");
@@ -117,16 +125,31 @@ public final class RestoreCommand extends ClientCommand {
   private int restoreBucket(Restore.Options options) throws IOException, InterruptedException {
     ClusterClient client = client();
     BucketCheckpoints checkpoints = new BucketCheckpoints(client, () -> server.checkpointSecrets(context()));
-    JsonNode checkpoint = checkpoints.read(checkpoints.source(source, Optional.ofNullable(clusterId)),
-        !withoutUsers && !onlyQueues && topics.isEmpty(), console());
+    BucketCheckpoints.Source from = checkpoints.source(source, Optional.ofNullable(clusterId));
+    boolean limited = from.restored() && !recreateDeleted && !onlyUsers && !onlyQueues;
+    boolean whole = !limited && !onlyQueues && topics.isEmpty();
+    JsonNode checkpoint = checkpoints.read(from.clusterId(), whole && !withoutUsers, console());
+    Optional<Restore.Options> effective =
+        limited ? CompletedRestore.limit(console(), client, checkpoint, options) : Optional.of(options);
+    if (effective.isEmpty()) {
+      console().print(dryRun ? "would restore 0 topics; nothing was changed" : "restored 0 topics");
+      return ExitCode.OK;
+    }
     BucketRestore restore = new BucketRestore(console(), client, server.credentials(context()), source, checkpoint,
-        options, downloadTimeout == null ? DOWNLOAD_TIMEOUT : downloadTimeout);
+        effective.get(), downloadTimeout == null ? DOWNLOAD_TIMEOUT : downloadTimeout);
     if (onlyUsers) {
       return restore.restoreUsers();
     }
     if (onlyQueues) {
       return restore.restoreQueues();
     }
-    return dryRun ? restore.preview() : restore.restore();
+    if (dryRun) {
+      return restore.preview();
+    }
+    int exitCode = restore.restore();
+    if (whole) { // also with exit code 8, because the users are valid again and the operator may now revoke them
+      checkpoints.recordCompletion(from);
+    }
+    return exitCode;
   }
 }

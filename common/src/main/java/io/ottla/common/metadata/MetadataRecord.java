@@ -268,6 +268,9 @@ public sealed interface MetadataRecord {
 
     /** Allows the deletion of the objects that another cluster has written. */
     record Adoption(String clusterId) implements RemoteRecord {}
+
+    /** Records that the restore of another cluster has run to its end. */
+    record CompleteRestore(String clusterId) implements RemoteRecord {}
   }
 
   /** A change to users, API keys, ACLs or quotas. Requires metadata level {@link MetadataLevel#SECURITY} or higher. */

@@ -147,7 +147,8 @@ public final class MetadataFixtures {
         new RemoteRecord.FinishDeletion(TOPIC), new RemoteRecord.Adoption("old"),
         new MetadataRecord.NextProducerId(7_000),
         new RemoteRecord.Topic(TOPIC, RemoteTopic.Kind.COPY, 9, 9, List.of()),
-        new RemoteRecord.Log(TOPIC, 0, RemoteLog.none(9)), new RemoteRecord.Download(TOPIC, 1, null)));
+        new RemoteRecord.Log(TOPIC, 0, RemoteLog.none(9)), new RemoteRecord.Download(TOPIC, 1, null),
+        new RemoteRecord.CompleteRestore("old")));
     return records;
   }
 

@@ -13,6 +13,7 @@ import io.ottla.common.metadata.remote.RemoteTopic;
 import io.ottla.common.wire.admin.AdoptClusterRequest;
 import io.ottla.common.wire.admin.AlterTopicConfigsResponse;
 import io.ottla.common.wire.admin.CommitRemoteLogsRequest;
+import io.ottla.common.wire.admin.CompleteRestoreRequest;
 import io.ottla.common.wire.admin.FinishRemoteDeletionRequest;
 import io.ottla.common.wire.admin.RaiseProducerIdRequest;
 import io.ottla.common.wire.admin.RemoteRequest;
@@ -25,6 +26,8 @@ import java.util.UUID;
 
 /** Decides the requests about the bucket: commits, finished deletions, restores and adoptions. */
 final class RemoteControl {
+  static final int MAX_RESTORED_CLUSTERS = 1_000;
+  private static final int MAX_CLUSTER_ID_LENGTH = 255;
   private static final int MAX_ORIGINS = 100;
   /** These limits leave room for the counters to grow after a restore. */
   private static final long MAX_PRODUCER_ID = Long.MAX_VALUE / 2;
@@ -40,6 +43,7 @@ final class RemoteControl {
       case CommitRemoteLogsRequest commit -> RemoteLogControl.commit(image, commit);
       case FinishRemoteDeletionRequest finish -> finish(image, finish);
       case AdoptClusterRequest(String clusterId) -> adopt(image, clusterId);
+      case CompleteRestoreRequest(String clusterId) -> complete(image, clusterId);
       case RaiseProducerIdRequest(long next) -> {
         requireValid(next <= MAX_PRODUCER_ID, "The next producer id must be at most " + MAX_PRODUCER_ID + ".");
         yield changeIf(next > image.nextProducerId(), image, new MetadataRecord.NextProducerId(next));
@@ -72,6 +76,15 @@ final class RemoteControl {
     requireValid(adopted || sources.contains(clusterId), "No topic has objects of this cluster id. "
         + (sources.isEmpty() ? "No topic was restored from a bucket." : "Topics were restored from " + sources + "."));
     return changeIf(!adopted, image, new RemoteRecord.Adoption(clusterId));
+  }
+
+  private static Decision<?> complete(MetadataImage image, String clusterId) {
+    Set<String> restored = image.remote().restoredClusters();
+    requireValid(clusterId.length() <= MAX_CLUSTER_ID_LENGTH,
+        "A cluster id has at most " + MAX_CLUSTER_ID_LENGTH + " characters.");
+    requireValid(restored.contains(clusterId) || restored.size() < MAX_RESTORED_CLUSTERS,
+        "A cluster records the restores of at most " + MAX_RESTORED_CLUSTERS + " other clusters.");
+    return changeIf(!restored.contains(clusterId), image, new RemoteRecord.CompleteRestore(clusterId));
   }
 
   /** Returns the records that follow those of a restored topic's partitions. */

@@ -14,6 +14,7 @@ import io.ottla.common.metadata.remote.RemoteTopic;
 import io.ottla.common.metadata.remote.RemoteTopic.Kind;
 import io.ottla.common.wire.admin.AdoptClusterRequest;
 import io.ottla.common.wire.admin.CommitRemoteLogsRequest.Commit;
+import io.ottla.common.wire.admin.CompleteRestoreRequest;
 import io.ottla.common.wire.admin.CreateTopicRequest;
 import io.ottla.common.wire.admin.DeleteTopicRequest;
 import io.ottla.common.wire.admin.RaiseProducerIdRequest;
@@ -84,6 +85,28 @@ class RemoteControlTest {
     on.send(new AdoptClusterRequest("lost"));
     on.send(new DeleteTopicRequest("t"));
     assertThatThrownBy(() -> restore("t", Kind.TIERED)).hasMessageContaining("are being deleted");
+  }
+
+  @Test
+  void aCompletedRestoreIsRememberedWithoutItsTopics() throws IOException {
+    restore("t", Kind.TIERED);
+    assertThat(on.image().remote().restoredClusters()).isEmpty();
+    long index = on.send(new CompleteRestoreRequest("lost")).metadataIndex();
+    assertThat(on.send(new CompleteRestoreRequest("lost")).metadataIndex()).isEqualTo(index);
+    on.send(new DeleteTopicRequest("t"));
+    assertThat(on.image().remote().restoredClusters()).containsExactly("lost");
+    assertThat(on.image().remote().isAdopted("lost")).isFalse();
+    on.assertSurvivesSnapshot();
+  }
+
+  @Test
+  void theCompletedRestoresAreBounded() {
+    assertThatThrownBy(() -> on.send(new CompleteRestoreRequest("x".repeat(256)))).hasMessageContaining("255");
+    for (int i = 0; i < RemoteControl.MAX_RESTORED_CLUSTERS; i++) {
+      on.send(new CompleteRestoreRequest("c" + i));
+    }
+    on.send(new CompleteRestoreRequest("c0"));
+    assertThatThrownBy(() -> on.send(new CompleteRestoreRequest("more"))).hasMessageContaining("at most");
   }
 
   @Test

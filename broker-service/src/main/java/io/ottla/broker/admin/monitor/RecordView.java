@@ -182,6 +182,7 @@ final class RecordView {
       case RemoteRecord.Deletion part -> topic("RemoteDeletion", part.topicId()).put("generation", part.generation());
       case RemoteRecord.FinishDeletion part -> topic("RemoveRemoteDeletion", part.topicId());
       case RemoteRecord.Adoption part -> new Fields("AdoptCluster").put("cluster_id", part.clusterId());
+      case RemoteRecord.CompleteRestore part -> new Fields("CompleteRestore").put("cluster_id", part.clusterId());
     };
   }
 

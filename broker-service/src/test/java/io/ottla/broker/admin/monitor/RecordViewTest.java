@@ -80,6 +80,7 @@ class RecordViewTest {
       new RemoteRecord.Download(TOPIC, 1, new RemoteLog(3, "old/t/1/copy/manifest.json", 0, 7, 1, 512)),
       new RemoteRecord.Disable(TOPIC), new RemoteRecord.Deletion(TOPIC, 9, List.of(new RemoteOrigin("old", TOPIC))),
       new RemoteRecord.FinishDeletion(TOPIC), new RemoteRecord.Adoption("old"),
+      new RemoteRecord.CompleteRestore("old"),
       new MetadataRecord.NextProducerId(7_000));
 
   private static List<Map<String, @Nullable Object>> shown(List<MetadataRecord> records,

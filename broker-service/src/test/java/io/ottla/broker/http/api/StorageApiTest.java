@@ -16,6 +16,7 @@ import io.ottla.common.security.Acl;
 import io.ottla.common.security.AclOperation;
 import io.ottla.common.security.ResourceType;
 import io.ottla.common.wire.admin.AdoptClusterRequest;
+import io.ottla.common.wire.admin.CompleteRestoreRequest;
 import io.ottla.common.wire.replica.StorageMessages.BucketState;
 import io.ottla.common.wire.replica.StorageMessages.LeaderStatus;
 import io.ottla.common.wire.replica.StorageMessages.StatusResponse;
@@ -131,6 +132,15 @@ class StorageApiTest {
     assertThat(server.cluster.changes).isEmpty();
     post("admin", "/sources/lost/adopt", 204);
     assertThat(server.cluster.changes).containsExactly(new AdoptClusterRequest("lost"));
+  }
+
+  @Test
+  void onlyAClientWithAlterOnTheClusterRecordsACompletedRestore() throws Exception {
+    String path = "/storage/clusters/lost/restored";
+    json(server.send("bob", "POST", path, "application/json", ""), 403);
+    assertThat(server.cluster.changes).isEmpty();
+    json(server.send("admin", "POST", path, "application/json", ""), 204);
+    assertThat(server.cluster.changes).containsExactly(new CompleteRestoreRequest("lost"));
   }
 
   @Test

@@ -95,6 +95,7 @@ final class MetadataJsonSize {
       case RemoteRecord.Log log -> text(log.log().manifest());
       case RemoteRecord.Download download -> download.copy() == null ? 0 : text(download.copy().manifest());
       case RemoteRecord.Adoption adoption -> text(adoption.clusterId());
+      case RemoteRecord.CompleteRestore restore -> text(restore.clusterId());
       case RemoteRecord.Disable _,RemoteRecord.FinishDeletion _ -> 0;
     };
   }

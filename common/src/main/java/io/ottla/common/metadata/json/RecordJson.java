@@ -102,6 +102,7 @@ final class RecordJson {
       case RemoteRecord.Deletion part -> new Typed("RemoteDeletion", part);
       case RemoteRecord.FinishDeletion part -> new Typed("RemoveRemoteDeletion", part);
       case RemoteRecord.Adoption part -> new Typed("AdoptCluster", part);
+      case RemoteRecord.CompleteRestore part -> new Typed("CompleteRestore", part);
     };
   }
 
@@ -144,6 +145,7 @@ final class RecordJson {
       case "RemoteDeletion" -> in.fields(RemoteRecord.Deletion.class);
       case "RemoveRemoteDeletion" -> in.fields(RemoteRecord.FinishDeletion.class);
       case "AdoptCluster" -> in.fields(RemoteRecord.Adoption.class);
+      case "CompleteRestore" -> in.fields(RemoteRecord.CompleteRestore.class);
       default -> throw new MetadataReplayException("unknown type " + type);
     };
   }

@@ -20,17 +20,20 @@ import org.pcollections.TreePSet;
 
 /** The part of the metadata image that describes the bucket. Successive images share their unchanged parts. */
 public final class RemoteImage {
-  public static final RemoteImage EMPTY = new RemoteImage(TreePMap.empty(), TreePMap.empty(), TreePSet.empty());
+  public static final RemoteImage EMPTY =
+      new RemoteImage(TreePMap.empty(), TreePMap.empty(), TreePSet.empty(), TreePSet.empty());
 
   private final TreePMap<UUID, RemoteTopic> topics;
   private final TreePMap<UUID, RemoteDeletion> deletions;
   private final TreePSet<String> adopted;
+  private final TreePSet<String> restored;
 
   private RemoteImage(TreePMap<UUID, RemoteTopic> topics, TreePMap<UUID, RemoteDeletion> deletions,
-      TreePSet<String> adopted) {
+      TreePSet<String> adopted, TreePSet<String> restored) {
     this.topics = topics;
     this.deletions = deletions;
     this.adopted = adopted;
+    this.restored = restored;
   }
 
   /** Returns the topics that are tiered or copied, by id. */
@@ -59,6 +62,11 @@ public final class RemoteImage {
   /** Returns whether the operator has confirmed that a cluster is gone, so that its objects may be deleted. */
   public boolean isAdopted(String clusterId) {
     return adopted.contains(clusterId);
+  }
+
+  /** Returns the ids of the clusters whose restore has run to its end. */
+  public SortedSet<String> restoredClusters() {
+    return restored;
   }
 
   /**
@@ -109,13 +117,16 @@ public final class RemoteImage {
         RemoteTopic live = topics.get(topicId);
         require(live == null || live.generation() > generation, "the generation is in use", change);
         yield new RemoteImage(topics, deletions.plus(topicId, new RemoteDeletion(topicId, generation, origins)),
-            adopted);
+            adopted, restored);
       }
       case RemoteRecord.FinishDeletion(UUID topicId) -> {
         require(deletions.containsKey(topicId), "unknown deletion", change);
-        yield new RemoteImage(topics, deletions.minus(topicId), adopted);
+        yield new RemoteImage(topics, deletions.minus(topicId), adopted, restored);
       }
-      case RemoteRecord.Adoption(String clusterId) -> new RemoteImage(topics, deletions, adopted.plus(clusterId));
+      case RemoteRecord.Adoption(String clusterId) ->
+        new RemoteImage(topics, deletions, adopted.plus(clusterId), restored);
+      case RemoteRecord.CompleteRestore(String clusterId) ->
+        new RemoteImage(topics, deletions, adopted, restored.plus(clusterId));
     };
   }
 
@@ -143,7 +154,7 @@ public final class RemoteImage {
         ? topic.origins()
         : Stream.concat(earlier.origins().stream(), topic.origins().stream()).distinct().toList();
     return new RemoteImage(topics.minus(topicId),
-        deletions.plus(topicId, new RemoteDeletion(topicId, topic.generation(), origins)), adopted);
+        deletions.plus(topicId, new RemoteDeletion(topicId, topic.generation(), origins)), adopted, restored);
   }
 
   /** Passes the records that build this image from the empty one, in a canonical order. */
@@ -165,6 +176,9 @@ public final class RemoteImage {
     }
     for (String clusterId : adopted) {
       sink.accept(new RemoteRecord.Adoption(clusterId));
+    }
+    for (String clusterId : restored) {
+      sink.accept(new RemoteRecord.CompleteRestore(clusterId));
     }
   }
 
@@ -199,7 +213,7 @@ public final class RemoteImage {
   }
 
   private RemoteImage with(UUID topicId, RemoteTopic topic) {
-    return new RemoteImage(topics.plus(topicId, topic), deletions, adopted);
+    return new RemoteImage(topics.plus(topicId, topic), deletions, adopted, restored);
   }
 
   private RemoteTopic topicOf(UUID topicId, int partition, ToIntFunction<UUID> partitionCounts, RemoteRecord change) {
@@ -219,11 +233,11 @@ public final class RemoteImage {
   @Override
   public boolean equals(@Nullable Object other) {
     return this == other || (other instanceof RemoteImage image && topics.equals(image.topics)
-        && deletions.equals(image.deletions) && adopted.equals(image.adopted));
+        && deletions.equals(image.deletions) && adopted.equals(image.adopted) && restored.equals(image.restored));
   }
 
   @Override
   public int hashCode() {
-    return Objects.hash(topics, deletions, adopted);
+    return Objects.hash(topics, deletions, adopted, restored);
   }
 }

@@ -36,6 +36,7 @@ public enum AdminCall {
       AlterTopicConfigsResponse.class),
   ADOPT_CLUSTER("/cluster/v1/remote/adopt", AdoptClusterRequest.class, AlterTopicConfigsResponse.class),
   RESTORE_TOPIC("/cluster/v1/remote/restore", RestoreTopicRequest.class, CreateTopicResponse.class),
+  COMPLETE_RESTORE("/cluster/v1/remote/restored", CompleteRestoreRequest.class, AlterTopicConfigsResponse.class),
   RAISE_PRODUCER_ID("/cluster/v1/producer-ids/next", RaiseProducerIdRequest.class, AlterTopicConfigsResponse.class),
   UPDATE_FEATURES("/cluster/v1/features", UpdateFeaturesRequest.class, UpdateFeaturesResponse.class);
 

@@ -2,5 +2,5 @@ package io.ottla.common.wire.admin;
 
 /** A request about the state of the bucket. Every such request is idempotent, and requires metadata level 4. */
 public sealed interface RemoteRequest<R extends AdminResponse> extends AdminRequest<R>
-    permits AdoptClusterRequest, CommitRemoteLogsRequest, FinishRemoteDeletionRequest, RaiseProducerIdRequest,
-    RestoreTopicRequest {}
+    permits AdoptClusterRequest, CommitRemoteLogsRequest, CompleteRestoreRequest, FinishRemoteDeletionRequest,
+    RaiseProducerIdRequest, RestoreTopicRequest {}
