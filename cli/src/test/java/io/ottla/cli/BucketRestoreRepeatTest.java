@@ -114,8 +114,9 @@ class BucketRestoreRepeatTest {
   private Outcome restore(int exitCode, String options) throws IOException {
     SERVER.resetRequests();
     String secret = Files.writeString(home.resolve("secret"), "s".repeat(40)).toString();
-    Outcome outcome = SERVER.run(new Cli(home).environment(Map.of("OTTLA_CONTROLLERS", "1@127.0.0.1:" + SERVER.getPort(),
-        "OTTLA_CONTROLLER_SECRET_FILE", secret, "OTTLA_BROKER_SECRET_FILE", secret)),
+    Outcome outcome = SERVER.run(
+        new Cli(home).environment(Map.of("OTTLA_CONTROLLERS", "1@127.0.0.1:" + SERVER.getPort(),
+            "OTTLA_CONTROLLER_SECRET_FILE", secret, "OTTLA_BROKER_SECRET_FILE", secret)),
         ("restore s3://logs --download-timeout 4ms " + options).split(" "));
     assertThat(outcome.exitCode()).as(outcome.err()).isEqualTo(exitCode);
     return outcome;
@@ -190,7 +191,8 @@ class BucketRestoreRepeatTest {
         .willReturn(jsonResponse("{\"error_code\":40410,\"message\":\"no queue\"}", 404)));
     SERVER.answer("/topics/prices", "{}");
     stalled();
-    assertThat(restore(ExitCode.PARTLY_DONE, "").err()).contains("queue a was not restored: the download of topic prices",
+    assertThat(restore(ExitCode.PARTLY_DONE, "").err()).contains(
+        "queue a was not restored: the download of topic prices",
         "queue b was not restored: the download of topic prices");
     assertThat(changed("/queues")).isFalse();
     assertThat(resumed("orders") || resumed("prices")).isFalse();

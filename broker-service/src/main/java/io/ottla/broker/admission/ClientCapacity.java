@@ -10,7 +10,7 @@ import io.ottla.common.memory.MemoryBudget;
  * @param listeners the number of HTTP listeners, which get equal shares
  * @param hasKafka whether the broker also has Kafka listeners
  */
-public record ClientCapacity(long heapBytes, long maxFiles, int listeners, boolean hasKafka) {
+public record ClientCapacity(HeapPlan plan, long maxFiles, int listeners, boolean hasKafka) {
   /** The memory that the buffers and objects of an idle HTTP connection take. */
   public static final long BYTES_PER_CONNECTION = 24 * 1024;
   private static final long BYTES_PER_KAFKA_CONNECTION = 6 * 1024;
@@ -20,7 +20,12 @@ public record ClientCapacity(long heapBytes, long maxFiles, int listeners, boole
   private static final int MAX_CONNECTIONS = 20_000;
   private static final int MIN_PERMITS = 160;
 
-  /** Creates the limits of a broker without Kafka listeners. */
+  /** Creates the limits of a broker without a bucket. */
+  public ClientCapacity(long heapBytes, long maxFiles, int listeners, boolean hasKafka) {
+    this(new HeapPlan(heapBytes), maxFiles, listeners, hasKafka);
+  }
+
+  /** Creates the limits of a broker without a bucket and without Kafka listeners. */
   public ClientCapacity(long heapBytes, long maxFiles, int listeners) {
     this(heapBytes, maxFiles, listeners, false);
   }
@@ -28,10 +33,6 @@ public record ClientCapacity(long heapBytes, long maxFiles, int listeners, boole
   /** Returns the memory budget for requests. */
   public long memoryBytes() {
     return plan().requests();
-  }
-
-  private HeapPlan plan() {
-    return new HeapPlan(heapBytes);
   }
 
   /**

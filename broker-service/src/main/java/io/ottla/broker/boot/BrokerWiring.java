@@ -79,8 +79,8 @@ public class BrokerWiring {
   }
 
   @Bean
-  HeapLedger heapLedger() {
-    HeapPlan plan = new HeapPlan(Runtime.getRuntime().maxMemory());
+  HeapLedger heapLedger(NodeConfig config) {
+    HeapPlan plan = new HeapPlan(Runtime.getRuntime().maxMemory(), config.remoteStorage().isEnabled());
     LoggerFactory.getLogger(HeapPlan.class).info("event=heap_plan {}", plan.describe());
     return new HeapLedger(plan);
   }

@@ -31,7 +31,7 @@ import org.springframework.util.function.SingletonSupplier;
 class ClientFilterWiring {
   @Bean
   ClientCapacity clientCapacity(NodeConfig config, HeapLedger heap) {
-    return new ClientCapacity(heap.plan().heapBytes(), ClientServer.maxFiles(),
+    return new ClientCapacity(heap.plan(), ClientServer.maxFiles(),
         config.clientListeners().size(), !config.kafkaListeners().isEmpty());
   }
 

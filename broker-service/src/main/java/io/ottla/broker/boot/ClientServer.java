@@ -113,7 +113,7 @@ final class ClientServer
   public void start() {
     running = true;
     LOG.info("event=client_limits heap={} memory_for_requests={} connections={} long_lived_requests={}",
-        capacity.heapBytes(), memory.limit(), capacity.connections(), capacity.longLivedRequests(memory));
+        capacity.plan().heapBytes(), memory.limit(), capacity.connections(), capacity.longLivedRequests(memory));
   }
 
   /**

@@ -1,6 +1,7 @@
 package io.ottla.broker.boot;
 
 import io.ottla.broker.remote.bucket.Bucket;
+import io.ottla.broker.remote.bucket.TransferMemory;
 import io.ottla.broker.remote.copy.CompactedCopies;
 import io.ottla.broker.remote.copy.CopyObjects;
 import io.ottla.broker.remote.copy.CopyServices;
@@ -22,8 +23,10 @@ import org.springframework.context.annotation.Configuration;
 @Conditional(RemoteStorageWiring.HasBucket.class)
 class RemoteCopyWiring {
   @Bean
-  CopyObjects copyObjects(Bucket bucket, Manifests manifests, RemoteStorageWiring.Limits limits, RemoteStatus status) {
-    return new CopyObjects(bucket, manifests, limits.uploads(), limits.downloads(), status, CopyObjects.FULL_BYTES);
+  CopyObjects copyObjects(Bucket bucket, Manifests manifests, RemoteStorageWiring.Limits limits, RemoteStatus status,
+      TransferMemory memory) {
+    return new CopyObjects(bucket, manifests, limits.uploads(), limits.downloads(), memory, status,
+        CopyObjects.FULL_BYTES);
   }
 
   @Bean(initMethod = "start")

@@ -1,5 +1,6 @@
 package io.ottla.broker.boot;
 
+import io.ottla.broker.heap.HeapLedger;
 import io.ottla.broker.remote.bucket.Bucket;
 import io.ottla.broker.remote.read.ReadLimits;
 import io.ottla.broker.remote.read.RemoteReader;
@@ -18,9 +19,9 @@ import org.springframework.context.annotation.Configuration;
 class RemoteReadWiring {
   @Bean
   RemoteReader remoteReader(NodeConfig config, Bucket bucket, Manifests manifests, RemoteStorageWiring.Limits rates,
-      RemoteStatus status, MonotonicClock clock) {
+      RemoteStatus status, MonotonicClock clock, HeapLedger heap) {
     RemoteStorageSettings settings = config.remoteStorage();
     return new RemoteReader(bucket, manifests, rates.downloads(), status, config.remoteCacheDir(),
-        ReadLimits.of(settings.cacheBytes(), Runtime.getRuntime().maxMemory(), settings.fetchBytesPerSecond()), clock);
+        ReadLimits.of(settings.cacheBytes(), heap.plan().indexCache(), settings.fetchBytesPerSecond()), clock);
   }
 }

@@ -1,6 +1,9 @@
 package io.ottla.broker.boot;
 
+import io.ottla.broker.heap.HeapLedger;
+import io.ottla.broker.remote.bucket.BoundedUploads;
 import io.ottla.broker.remote.bucket.Bucket;
+import io.ottla.broker.remote.bucket.TransferMemory;
 import io.ottla.broker.remote.store.Manifests;
 import io.ottla.broker.remote.store.ObjectUploader;
 import io.ottla.broker.remote.store.RemoteCommits;
@@ -13,16 +16,19 @@ import org.springframework.context.annotation.Configuration;
 @Configuration(proxyBeanMethods = false)
 @Conditional(RemoteStorageWiring.HasBucket.class)
 class RemoteStoreWiring {
-  private static final int HEAP_PER_CACHE_BYTE = 64;
-
   @Bean
-  Manifests manifests(Bucket bucket) {
-    return new Manifests(bucket, Runtime.getRuntime().maxMemory() / HEAP_PER_CACHE_BYTE);
+  TransferMemory transferMemory(HeapLedger heap) {
+    return new TransferMemory(heap.plan().transfers());
   }
 
   @Bean
-  ObjectUploader objectUploader(Bucket bucket, RemoteStorageWiring.Limits limits) {
-    return new ObjectUploader(bucket, limits.uploads());
+  Manifests manifests(Bucket bucket, HeapLedger heap) {
+    return new Manifests(bucket, heap.plan().manifestCache());
+  }
+
+  @Bean
+  ObjectUploader objectUploader(Bucket bucket, RemoteStorageWiring.Limits limits, TransferMemory memory) {
+    return new ObjectUploader(new BoundedUploads(bucket, memory), limits.uploads());
   }
 
   @Bean

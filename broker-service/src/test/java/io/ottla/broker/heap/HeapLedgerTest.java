@@ -2,6 +2,7 @@ package io.ottla.broker.heap;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.ottla.broker.admission.ClientCapacity;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -52,6 +53,26 @@ class HeapLedgerTest {
 
     offsets.add(-2 * PLAN.state());
     assertThat(queues.limit()).isEqualTo(PLAN.maximum(HeapShare.QUEUES));
+  }
+
+  @Test
+  void aBrokerWithoutABucketHasNoShareForIt() {
+    assertThat(List.of(PLAN.remoteStorage(), PLAN.requests(), PLAN.state())).containsExactly(0L, 128 * MIB, 112 * MIB);
+    assertThat(PLAN.describe()).doesNotContain("remote");
+  }
+
+  @Test
+  void theShareOfABucketComesOutOfTheRequestsAndTheState() {
+    HeapPlan plan = new HeapPlan(320 * MIB, true);
+    HeapLedger ledger = new HeapLedger(plan);
+    long state = 0;
+    for (HeapShare share : HeapShare.values()) {
+      state += fill(ledger.account(share));
+    }
+    assertThat(plan.manifestCache() + plan.indexCache() + plan.transfers()).isEqualTo(40 * MIB);
+    assertThat(state + plan.requests() + 40 * MIB).isEqualTo(240 * MIB);
+    assertThat(new ClientCapacity(plan, 1_000_000, 1, true).memoryBytes()).isEqualTo(plan.requests());
+    assertThat(plan.describe()).contains("heap=" + 320 * MIB, "remote_storage=" + 40 * MIB);
   }
 
   /** {@code -Dottla.golden=update} rewrites the table. */

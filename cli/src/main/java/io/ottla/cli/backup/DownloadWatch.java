@@ -108,8 +108,10 @@ final class DownloadWatch {
   }
 
   private void report(String topic, List<JsonNode> partitions) {
-    partitions.stream().limit(MAX_NAMED_PARTITIONS).forEach(one -> console.printErr("warning: the download of partition "
-        + name(topic, one) + " has made no progress for " + Durations.format(timeout.toMillis()) + ": " + cause(one)));
+    partitions.stream().limit(MAX_NAMED_PARTITIONS)
+        .forEach(one -> console.printErr("warning: the download of partition "
+            + name(topic, one) + " has made no progress for " + Durations.format(timeout.toMillis()) + ": "
+            + cause(one)));
     console.printErr("warning: topic " + topic + " is incomplete, and " + partitions.size() + " of its partitions "
         + "reject clients. The brokers keep retrying, so fix the cause and run the same command again. If the copy "
         + "cannot be repaired, delete the topic, and restore it with `--topic " + topic + "` from the bucket or from a "

@@ -18,6 +18,8 @@ import org.jspecify.annotations.Nullable;
 public interface Bucket {
   /** The length that reads to the end of an object. */
   long TO_END = -1;
+  /** The most bytes of its content that a {@link #put} holds in memory. */
+  int PART_BYTES = 8 << 20;
 
   /** An object, or a directory: then the key ends with a slash, and the size and the time are 0. */
   record Entry(String key, long size, long modifiedMs) {

@@ -28,7 +28,6 @@ import java.util.function.Supplier;
 
 /** Runs a {@link CopyJob} for each copied partition that this broker leads. Thread-safe. */
 public final class CompactedCopies implements RemoteTask, AutoCloseable {
-  /** Each thread holds about one object in memory, and the bucket's client holds it once more. */
   private static final int THREADS = 3;
   private static final long RECONCILE_MS = 500;
 

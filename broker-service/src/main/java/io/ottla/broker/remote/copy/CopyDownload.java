@@ -127,6 +127,10 @@ final class CopyDownload {
       offset = copy.endOffset();
       return;
     }
+    services.objects().withMemory(object, offset < log.logEndOffset(), () -> restore(object));
+  }
+
+  private void restore(RemoteObject object) {
     ByteBuffer batches = services.objects().get(object);
     long present = Math.min(log.logEndOffset(), object.endOffset());
     long from = Math.max(offset, object.baseOffset());

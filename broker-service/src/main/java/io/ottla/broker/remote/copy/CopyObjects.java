@@ -5,6 +5,7 @@ import io.ottla.broker.remote.bucket.BucketException;
 import io.ottla.broker.remote.bucket.BucketException.Reason;
 import io.ottla.broker.remote.bucket.Content;
 import io.ottla.broker.remote.bucket.RateLimit;
+import io.ottla.broker.remote.bucket.TransferMemory;
 import io.ottla.broker.remote.format.ObjectMeta;
 import io.ottla.broker.remote.format.ObjectMetaBuilder.Built;
 import io.ottla.broker.remote.format.RemoteObject;
@@ -22,10 +23,23 @@ import org.jspecify.annotations.Nullable;
  * @param fullBytes the size from which an object takes no further batch
  */
 public record CopyObjects(Bucket bucket, Manifests manifests, RateLimit uploads, RateLimit downloads,
-    RemoteStatus status, int fullBytes) {
+    TransferMemory memory, RemoteStatus status, int fullBytes) {
   public static final int FULL_BYTES = 4 * 1024 * 1024;
   /** Exceeds a full object with the largest batch, so that a manifest cannot make the broker exhaust its heap. */
   private static final int MAX_BYTES = 128 * 1024 * 1024;
+
+  /**
+   * Runs a step that builds and uploads an object. The last batch can exceed the full size, and the bucket's client
+   * holds the object once more.
+   */
+  void withMemory(Runnable step) {
+    memory.hold(2L * (fullBytes + fullBytes / 4), step);
+  }
+
+  /** Runs a step that downloads an object and copies its batches. A comparison with the log holds two more copies. */
+  void withMemory(RemoteObject object, boolean compares, Runnable step) {
+    memory.hold(Math.min(object.size(), MAX_BYTES) * (compares ? 4 : 2), step);
+  }
 
   void put(Built built, ByteBuffer batches) {
     int size = batches.limit();

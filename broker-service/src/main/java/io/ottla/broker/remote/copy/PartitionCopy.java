@@ -123,7 +123,7 @@ final class PartitionCopy {
         offset -> ObjectKeys.log(directory, offset, leader.epoch(), generation, services.random().getAsLong()),
         known)) {
       while (!scan.isComplete()) {
-        steps.run(scan::step);
+        steps.run(() -> services.objects().withMemory(scan::step));
       }
       steps.run(() -> commit(scan.manifest()));
       return scan.copied();

@@ -15,12 +15,11 @@ public record ReadLimits(long cacheBytes, long heapBytes, int chunkBytes, int ma
   private static final int CHUNK_BYTES = 4 * 1024 * 1024;
   /** With 100 ms to the first byte, this many chunks in flight sustain about 1 GB/s. */
   static final int MAX_WINDOW = 32;
-  private static final int HEAP_SHARE = 32;
   private static final long RETRY_MS = 500;
 
   /** @param bytesPerSecond the rate limit, or null. Prefetches then delay a waiting reader by at most a second. */
-  public static ReadLimits of(long cacheBytes, long maxHeapBytes, @Nullable Long bytesPerSecond) {
-    return new ReadLimits(cacheBytes, maxHeapBytes / HEAP_SHARE, CHUNK_BYTES,
+  public static ReadLimits of(long cacheBytes, long heapBytes, @Nullable Long bytesPerSecond) {
+    return new ReadLimits(cacheBytes, heapBytes, CHUNK_BYTES,
         bytesPerSecond == null ? MAX_WINDOW : Math.clamp(bytesPerSecond / CHUNK_BYTES, 1, MAX_WINDOW), RETRY_MS);
   }
 

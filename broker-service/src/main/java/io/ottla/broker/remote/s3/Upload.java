@@ -1,5 +1,6 @@
 package io.ottla.broker.remote.s3;
 
+import io.ottla.broker.remote.bucket.Bucket;
 import io.ottla.broker.remote.bucket.BucketException;
 import io.ottla.broker.remote.bucket.BucketException.Reason;
 import java.io.ByteArrayInputStream;
@@ -22,7 +23,7 @@ import software.amazon.awssdk.services.s3.model.CompletedPart;
  */
 final class Upload {
   /** S3 requires at least 5 MiB. Its 10,000 parts then hold far more than the largest segment. */
-  static final int PART_BYTES = 8 << 20;
+  static final int PART_BYTES = Bucket.PART_BYTES;
   private static final String VERB = "write";
   private static final String CONTENT_TYPE = "application/octet-stream";
 

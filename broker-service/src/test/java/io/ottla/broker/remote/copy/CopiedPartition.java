@@ -4,6 +4,7 @@ import io.ottla.broker.partition.CompactedLeader;
 import io.ottla.broker.partition.CompactedReplicas;
 import io.ottla.broker.remote.bucket.MemoryBucket;
 import io.ottla.broker.remote.bucket.RateLimit;
+import io.ottla.broker.remote.bucket.TransferMemory;
 import io.ottla.broker.remote.format.Manifest;
 import io.ottla.broker.remote.format.ObjectKeys;
 import io.ottla.broker.remote.status.RemoteStatus;
@@ -42,6 +43,8 @@ final class CopiedPartition implements Steps {
   final CompactedReplicas replicas = new CompactedReplicas();
   final MemoryBucket bucket;
   final RemoteStatus status = new RemoteStatus(() -> this.nowMs);
+  /** Less than one object, so that a nested transfer would block. */
+  final TransferMemory memory = new TransferMemory(FULL_BYTES);
   final CopyServices services;
   long nowMs;
   Runnable beforeStep = () -> {};
@@ -59,8 +62,8 @@ final class CopiedPartition implements Steps {
     this.clusterId = clusterId;
     this.bucket = bucket;
     services = new CopyServices(new CopyObjects(bucket, new Manifests(bucket, 0, PAGE_OBJECTS), RateLimit.NONE,
-        RateLimit.NONE, status, FULL_BYTES), commit -> network.apply(commit), index -> gate.await(index), () -> nowMs,
-        () -> nowMs, new Random(1)::nextLong, INTERVAL_MS);
+        RateLimit.NONE, memory, status, FULL_BYTES), commit -> network.apply(commit), index -> gate.await(index),
+        () -> nowMs, () -> nowMs, new Random(1)::nextLong, INTERVAL_MS);
     replicas.change(new MetadataRecord.FeatureLevel(MetadataLevel.FEATURE, MetadataLevel.RELEASE_0_3));
     replicas.change(new RemoteRecord.Topic(replicas.id().topicId(), RemoteTopic.Kind.COPY, 1, 1, origins));
     replicas.replicate();

@@ -23,6 +23,8 @@ import io.ottla.common.record.Compression;
 import java.util.List;
 import java.util.Map;
 import java.util.UUID;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicReference;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -272,5 +274,26 @@ class CopyDownloadTest {
     source.bucket.store(key, intact);
     target.download();
     assertRestored(target);
+  }
+
+  @Test
+  void aScanAndADownloadWaitForTheMemoryOfTheirObjects() {
+    source.fill("a", 20);
+    runWithoutMemory(source, source::sync, () -> assertThat(source.bucket.keys()).isEmpty());
+    CopiedPartition target = source.restored();
+    runWithoutMemory(target, target::download, () -> assertThat(target.replicas.log().logEndOffset()).isZero());
+    assertRestored(target);
+  }
+
+  private static void runWithoutMemory(CopiedPartition cluster, Runnable transfer, Runnable whileBlocked) {
+    AtomicReference<CompletableFuture<Void>> running = new AtomicReference<>();
+    cluster.memory.hold(1, () -> {
+      running.set(CompletableFuture.runAsync(transfer, Thread::startVirtualThread));
+      while (!cluster.memory.hasWaiters() && !running.get().isDone()) {
+        Thread.yield();
+      }
+      whileBlocked.run();
+    });
+    running.get().join();
   }
 }

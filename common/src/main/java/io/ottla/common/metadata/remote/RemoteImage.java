@@ -124,9 +124,9 @@ public final class RemoteImage {
         yield new RemoteImage(topics, deletions.minus(topicId), adopted, restored);
       }
       case RemoteRecord.Adoption(String clusterId) ->
-        new RemoteImage(topics, deletions, adopted.plus(clusterId), restored);
+          new RemoteImage(topics, deletions, adopted.plus(clusterId), restored);
       case RemoteRecord.CompleteRestore(String clusterId) ->
-        new RemoteImage(topics, deletions, adopted, restored.plus(clusterId));
+          new RemoteImage(topics, deletions, adopted, restored.plus(clusterId));
     };
   }
 
