@@ -38,8 +38,6 @@ public final class LocalReplica {
   private static final int NO_EPOCH = -1;
   /** How long a follower counts as having consumers after a read. A waiting consumer reads again within this time. */
   private static final long READERS_MS = 10_000;
-  /** See {@link #awaitsAdoption}. */
-  private static final long ADOPTION_WAIT_MS = 10_000;
 
   private final TopicIdPartition id;
   private final String topic;
@@ -64,9 +62,8 @@ public final class LocalReplica {
   private volatile int deferredLeaderEpoch = NO_EPOCH;
   /** See {@link #fenceForAdoption}. Guarded by the lock. */
   private int adoptingEpoch = NO_EPOCH;
-  private volatile int adoptionAttemptedEpoch = NO_EPOCH;
-  /** Written under the lock. */
-  private volatile long adoptionDeadlineMs = Long.MIN_VALUE;
+  /** The log end offset at the start of the current role. Written under the lock. */
+  private volatile long roleStartOffset;
   /** Whether the last fetch response was rejected because the disk is full. Guarded by the lock. */
   private boolean diskFull;
   /** Whether the last metadata update failed, so that the role may be wrong. Guarded by the lock. */
@@ -161,7 +158,7 @@ public final class LocalReplica {
       waiters.releaseConsumers("the follower has a new leader or is no longer in sync");
     }
     if (newRole) {
-      adoptionDeadlineMs = view.remoteVerified() ? Long.MIN_VALUE : context.clock().millis() + ADOPTION_WAIT_MS;
+      roleStartOffset = log.logEndOffset();
       LOG.info(
           "event=role partition={} topic={} role={} leader={} leaderEpoch={} partitionEpoch={} isr={} leo={} hw={}",
           id, topic, transition, view.state().leader(), view.state().leaderEpoch(), view.state().partitionEpoch(),
@@ -463,18 +460,12 @@ public final class LocalReplica {
   }
 
   /**
-   * Returns whether this new leader of an unverified log rejects appends, which could take the offsets of uploaded
-   * records. The wait is bounded, because producers must not depend on the bucket. Takes no lock.
+   * Returns whether this leader of an unverified log rejects appends, which could take the offsets of uploaded records.
+   * After its first append, a leader never resets its log, so further appends displace nothing more. Takes no lock.
    */
   public boolean awaitsAdoption() {
     PartitionView view = applied;
-    return view != null && !view.remoteVerified() && view.remote() != null && leads
-        && view.state().leaderEpoch() != adoptionAttemptedEpoch && context.clock().millis() < adoptionDeadlineMs;
-  }
-
-  /** Ends the wait of {@link #awaitsAdoption} in a leader epoch, after a success or a failure. Takes no lock. */
-  public void onAdoptionAttempted(int leaderEpoch) {
-    adoptionAttemptedEpoch = leaderEpoch;
+    return view != null && view.awaitsAdoption() && leads && log.logEndOffset() == roleStartOffset;
   }
 
   public Snapshot snapshot() {
@@ -618,7 +609,8 @@ public final class LocalReplica {
 
   private OttlaException adopting() {
     return ErrorCode.LEADER_NOT_AVAILABLE.exception("The leader of " + topic + "-" + id.partition()
-        + " is adopting records from the bucket after a quorum recovery. Retry the request.");
+        + " must first compare its log with the bucket, because of a quorum recovery. Retry the request. If this error "
+        + "persists, `ottla storage status` shows the cause.");
   }
 
   /** Returns the error code for a follower that fetches in a leader epoch in which this replica is not the leader. */

@@ -10,9 +10,6 @@ import io.ottla.common.metadata.remote.RemoteTopic;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-import io.ottla.common.metadata.LeaderRecoveryState;
-import io.ottla.common.metadata.PartitionState;
-
 /**
  * A partition's state in the committed metadata.
  *
@@ -20,11 +17,13 @@ import io.ottla.common.metadata.PartitionState;
  * @param remote the partition's log in the bucket, or null if the partition is not tiered
  * @param remoteVerified false after a quorum recovery, until the leader has compared {@code remote} with the bucket
  * @param downloading whether the partition is restored from a copy and does not have all its records yet
+ * @param awaitsAdoption whether new records could take the offsets of uploaded records that an unverified
+ *     {@code remote} lacks, and the operator has not accepted that loss
  */
 public record PartitionView(PartitionState state, int minIsr, @Nullable RemoteLog remote, boolean remoteVerified,
-    boolean downloading) {
+    boolean downloading, boolean awaitsAdoption) {
   public PartitionView(PartitionState state, int minIsr, @Nullable RemoteLog remote, boolean remoteVerified) {
-    this(state, minIsr, remote, remoteVerified, false);
+    this(state, minIsr, remote, remoteVerified, false, remote != null && !remoteVerified);
   }
 
   /** Creates the view of a partition that is not tiered. */
@@ -34,9 +33,11 @@ public record PartitionView(PartitionState state, int minIsr, @Nullable RemoteLo
 
   public static PartitionView of(MetadataImage image, TopicImage topic, int partition, PartitionState state) {
     RemoteTopic remote = image.remote().topic(topic.id());
-    return new PartitionView(state, image.effectiveMinIsr(topic, state),
-        image.remote().tiered(new TopicIdPartition(topic.id(), partition)),
-        remote == null || remote.isVerified(partition), remote != null && remote.download(partition) != null);
+    RemoteLog tiered = image.remote().tiered(new TopicIdPartition(topic.id(), partition));
+    boolean verified = remote == null || remote.isVerified(partition);
+    return new PartitionView(state, image.effectiveMinIsr(topic, state), tiered, verified,
+        remote != null && remote.download(partition) != null,
+        tiered != null && !verified && !image.settings(topic).remoteLossAccepted());
   }
 
   /** Returns the log start offset that clients see at a replica whose local log starts at {@code localStart}. */

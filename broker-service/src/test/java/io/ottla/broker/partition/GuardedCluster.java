@@ -208,7 +208,8 @@ final class GuardedCluster {
       image = metadata.image();
       PartitionView view = PartitionView.of(image, image.topic(id.topicId()).orElseThrow(), 0,
           image.partition(id.topicId(), 0).orElseThrow());
-      replica.apply(new PartitionView(view.state(), 2, view.remote(), view.remoteVerified(), view.downloading()));
+      replica.apply(new PartitionView(view.state(), 2, view.remote(), view.remoteVerified(), view.downloading(),
+          view.awaitsAdoption()));
     }
 
     /** Fetches once from the leader that this broker knows, and flushes. */

@@ -27,6 +27,7 @@ import io.ottla.common.metadata.MetadataLevel;
 import io.ottla.common.metadata.MetadataRecord;
 import io.ottla.common.metadata.MetadataRecord.RemoteRecord;
 import io.ottla.common.metadata.QuorumRecovery;
+import io.ottla.common.metadata.remote.RemoteLog;
 import io.ottla.common.metadata.remote.RemoteOrigin;
 import io.ottla.common.metadata.remote.RemoteTopic;
 import io.ottla.common.metadata.settings.RemoteConfigs;
@@ -73,11 +74,15 @@ class RemoteUploadsTest extends SteppedBrokers {
   };
   private final ControllerCalls controller = (ControllerCalls) Proxy.newProxyInstance(getClass().getClassLoader(),
       new Class<?>[] {ControllerCalls.class}, (_, _, arguments) -> administer(arguments[0]));
-  private final RemoteUploads uploads = new RemoteUploads(
-      new UploadContext(bucket, new Manifests(bucket, 1 << 20), new ObjectUploader(bucket, RateLimit.NONE),
-          CheckpointGate.OPEN, RetentionHolds.NONE, status, 5),
-      view, this::now, new SecureRandomSource(), () -> broker(1).manager.hosted(),
-      new RemoteCommits(view, () -> controller), () -> controller);
+  private final RemoteUploads uploads = uploads(5);
+
+  private RemoteUploads uploads(long intervalMs) {
+    return new RemoteUploads(
+        new UploadContext(bucket, new Manifests(bucket, 1 << 20), new ObjectUploader(bucket, RateLimit.NONE),
+            CheckpointGate.OPEN, RetentionHolds.NONE, status, intervalMs),
+        view, this::now, new SecureRandomSource(), () -> broker(1).manager.hosted(),
+        new RemoteCommits(view, () -> controller), () -> controller);
+  }
 
   @AfterEach
   void stopUploads() {
@@ -176,6 +181,27 @@ class RemoteUploadsTest extends SteppedBrokers {
     uploads.start();
     uploads.sync(LONG);
     await(() -> requireNonNull(status.partitions().get(id)).failure() == null);
+  }
+
+  @Test
+  void anAdoptionStartsAndIsRetriedBeforeTheRegularCheckAndTheStatusExplainsTheRejectedWrites() {
+    UUID topic = tiered(2);
+    TopicIdPartition id = new TopicIdPartition(topic, 0);
+    change(new RemoteRecord.Topic(topic, RemoteTopic.Kind.TIERED, 3, 2, List.of()),
+        new RemoteRecord.Log(topic, 1, RemoteLog.none(3)),
+        new MetadataRecord.PartitionChange(topic, 0, null, null, null, null, null, null, 1, null, null));
+    try (RemoteUploads hourly = uploads(60 * MINUTE_MS)) {
+      try (var _ = bucket.fail(Reason.UNAVAILABLE, _ -> true)) {
+        hourly.start();
+        await(() -> status.partitions().values().stream().anyMatch(progress -> progress.failure() != null));
+        assertThat(replica(1, topic, 0).awaitsAdoption()).isTrue();
+        assertThat(requireNonNull(requireNonNull(status.partitions().get(id)).failure()).message())
+            .contains("rejects writes", "Injected failure", RemoteConfigs.ACCEPT_LOSS);
+      }
+      await(() -> requireNonNull(image.remote().topic(topic)).isVerified(0));
+      assertThat(replica(1, topic, 0).awaitsAdoption()).isFalse();
+      assertThat(status.partitions()).as("the poll skips the verified partition").containsOnlyKeys(id);
+    }
   }
 
   @Test

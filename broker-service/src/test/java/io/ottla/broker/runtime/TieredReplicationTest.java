@@ -21,6 +21,7 @@ import io.ottla.common.error.ErrorCode;
 import io.ottla.common.error.OttlaException;
 import io.ottla.common.id.TopicIdPartition;
 import io.ottla.common.metadata.ConfigResource;
+import io.ottla.common.metadata.MetadataRecord.ConfigRecord;
 import io.ottla.common.metadata.MetadataRecord.PartitionChange;
 import io.ottla.common.metadata.MetadataRecord.RemoteRecord;
 import io.ottla.common.metadata.remote.RemoteLog;
@@ -374,26 +375,44 @@ class TieredReplicationTest extends SteppedBrokers {
     log.add(new RemoteRecord.Topic(id.topicId(), RemoteTopic.Kind.TIERED, log.end(), remote().generation(), List.of()),
         new PartitionChange(id.topicId(), 0, null, null, null, null, null, null, 1, null, null));
     publish();
-    assertThat(append(id.topicId(), 0).resultNow()).isInstanceOfSatisfying(AppendOutcome.Failed.class,
-        failed -> assertThat(failed.code()).isEqualTo(ErrorCode.LEADER_NOT_AVAILABLE));
+    assertAppendsWait();
+  }
+
+  private void assertAppendsWait() {
+    assertThat(append(id.topicId(), 0).getNow(null)).isInstanceOfSatisfying(AppendOutcome.Failed.class, failed -> {
+      assertThat(failed.code()).isEqualTo(ErrorCode.LEADER_NOT_AVAILABLE);
+      assertThat(failed.message()).contains("quorum recovery", "ottla storage status");
+    });
   }
 
   @Test
-  void theLeaderOfAnUnverifiedLogAppendsOnlyAfterAnAdoptionAttemptInItsEpoch() {
+  void theLeaderOfAnUnverifiedLogAppendsOnlyAfterTheAdoptionHoweverLongThatTakes() {
     recoverQuorum();
-    replica(1).onAdoptionAttempted(0);
-    write(RECORDS);
-    assertThat(local(1).logEndOffset()).isEqualTo(RECORDS);
-    replica(1).onAdoptionAttempted(1);
+    run(60_000);
+    assertAppendsWait();
+    commit(new RemoteLog(Objects.requireNonNull(log.image().remote().topic(id.topicId())).generation(), "adopted", 0,
+        10, 0, 1));
     write(RECORDS);
     assertThat(local(1).logEndOffset()).isEqualTo(RECORDS + 1);
   }
 
   @Test
-  void appendsWaitAtMostTenSecondsForAnAdoption() {
+  void theOperatorCanAcceptTheLossOfUploadedRecords() {
     recoverQuorum();
-    run(10_000);
+    log.add(new ConfigRecord(ConfigResource.topic("orders"), RemoteConfigs.ACCEPT_LOSS, "true"));
+    publish();
     write(RECORDS);
     assertThat(local(1).logEndOffset()).isEqualTo(RECORDS + 1);
+  }
+
+  @Test
+  void enablingTieringInARecoveredClusterDoesNotStopALeaderThatHasAlreadyAppended() {
+    log.add(new RemoteRecord.Topic(id.topicId(), RemoteTopic.Kind.TIERED, log.end(), 0, List.of()));
+    publish();
+    write(RECORDS);
+    assertThat(local(1).logEndOffset()).isEqualTo(RECORDS + 1);
+    log.add(new PartitionChange(id.topicId(), 0, null, null, null, null, null, null, 1, null, null));
+    publish();
+    assertAppendsWait();
   }
 }

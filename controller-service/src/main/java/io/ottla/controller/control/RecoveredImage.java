@@ -1,6 +1,7 @@
 package io.ottla.controller.control;
 
 import io.ottla.common.metadata.BrokerRegistration;
+import io.ottla.common.metadata.ConfigResource;
 import io.ottla.common.metadata.LeaderRecoveryState;
 import io.ottla.common.metadata.MetadataDelta;
 import io.ottla.common.metadata.MetadataImage;
@@ -10,9 +11,11 @@ import io.ottla.common.metadata.PartitionState;
 import io.ottla.common.metadata.QuorumRecovery;
 import io.ottla.common.metadata.TopicOrigin;
 import io.ottla.common.metadata.queue.QueueDefinition;
+import io.ottla.common.metadata.settings.RemoteConfigs;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.UUID;
+import java.util.stream.Stream;
 
 /**
  * Derives the first image of a recovered quorum from a surviving copy of the metadata. The copy may lack committed
@@ -63,6 +66,11 @@ public final class RecoveredImage {
     // Lost entries may have committed manifests. The new generation makes every remote log unverified.
     copy.remote().topics().forEach((id, topic) -> records.add(
         new MetadataRecord.RemoteRecord.Topic(id, topic.kind(), index, topic.initialGeneration(), topic.origins())));
+    // The operator has accepted only the losses of an earlier recovery.
+    Stream.concat(Stream.of(ConfigResource.CLUSTER),
+        copy.topics().stream().map(topic -> ConfigResource.topic(topic.name())))
+        .filter(resource -> copy.configs(resource).containsKey(RemoteConfigs.ACCEPT_LOSS))
+        .forEach(resource -> records.add(new MetadataRecord.ConfigRecord(resource, RemoteConfigs.ACCEPT_LOSS, null)));
     records.add(new MetadataRecord.EndSessions(null, index)); // a lost entry may have ended a console session
     return records;
   }

@@ -9,11 +9,14 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.ottla.common.id.TopicIdPartition;
+import io.ottla.common.metadata.ConfigResource;
 import io.ottla.common.metadata.LeaderRecoveryState;
+import io.ottla.common.metadata.MetadataImage;
 import io.ottla.common.metadata.MetadataDelta;
 import io.ottla.common.metadata.MetadataImage;
 import io.ottla.common.metadata.MetadataRecord;
 import io.ottla.common.metadata.remote.RemoteLog;
+import io.ottla.common.metadata.settings.RemoteConfigs;
 import io.ottla.common.wire.admin.CommitRemoteLogsRequest.Commit;
 import io.ottla.common.wire.admin.CommitRemoteLogsRequest;
 import io.ottla.common.wire.admin.CreateTopicRequest;
@@ -136,6 +139,16 @@ class RemoteLogControlTest {
             new MetadataRecord.PartitionChange(wide, partition, null, null, null, null, null, null, 1, null, null)))
         .toList())
         .fits()).isTrue();
+  }
+
+  @Test
+  void aQuorumRecoveryResetsTheAcceptanceOfAnEarlierLoss() {
+    on.alter("t", RemoteConfigs.ACCEPT_LOSS + "=true");
+    on.cluster.append(
+        List.of(new MetadataRecord.ConfigRecord(ConfigResource.CLUSTER, RemoteConfigs.ACCEPT_LOSS, "true")));
+    assertThat(on.image().settings(on.image().topic(id).orElseThrow()).remoteLossAccepted()).isTrue();
+    MetadataImage recovered = RecoveredImage.of(on.image(), 1_800_000_000);
+    assertThat(recovered.settings(recovered.topic(id).orElseThrow()).remoteLossAccepted()).isFalse();
   }
 
   @Test

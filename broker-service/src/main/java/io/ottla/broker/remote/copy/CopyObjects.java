@@ -14,8 +14,6 @@ import io.ottla.broker.remote.status.RemoteStatus.Counter;
 import io.ottla.broker.remote.store.Manifests;
 import java.io.ByteArrayInputStream;
 import java.nio.ByteBuffer;
-import java.util.function.Supplier;
-import org.jspecify.annotations.Nullable;
 
 /**
  * Transfers the objects of copies, which are small enough to be held in memory. Thread-safe.
@@ -64,18 +62,6 @@ public record CopyObjects(Bucket bucket, Manifests manifests, RateLimit uploads,
       }
     }
     return batches;
-  }
-
-  /** Returns the result of a read, or null if the object is missing or corrupt. */
-  static <T> @Nullable T ifIntact(Supplier<T> read) {
-    try {
-      return read.get();
-    } catch (BucketException e) {
-      if (e.reason() != Reason.MISSING && e.reason() != Reason.CORRUPT) {
-        throw e;
-      }
-      return null;
-    }
   }
 
   BucketException corrupt(RemoteObject object, String problem) {

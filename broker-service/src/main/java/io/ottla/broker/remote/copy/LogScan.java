@@ -8,6 +8,7 @@ import io.ottla.broker.remote.format.ObjectMeta;
 import io.ottla.broker.remote.format.ObjectMetaBuilder;
 import io.ottla.broker.remote.format.ObjectMetaBuilder.Built;
 import io.ottla.broker.remote.format.RemoteObject;
+import io.ottla.broker.remote.store.Manifests;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
@@ -119,7 +120,7 @@ final class LogScan implements AutoCloseable {
     if (!old.checksums().isEmpty()) {
       return old.checksums().equals(fresh.checksums());
     }
-    ObjectMeta stored = CopyObjects.ifIntact(() -> objects.manifests().meta(old.object()));
+    ObjectMeta stored = Manifests.unlessLost(() -> objects.manifests().meta(old.object()));
     return stored != null && Part.of(old.object(), stored, -1).checksums().equals(fresh.checksums());
   }
 

@@ -134,7 +134,7 @@ final class PartitionCopy {
   private void load() {
     CopyView view = views.get();
     String key = view.log().manifest();
-    committed = key == null || !view.isVerified() ? null : CopyObjects.ifIntact(() -> {
+    committed = key == null || !view.isVerified() ? null : Manifests.unlessLost(() -> {
       Manifest manifest = manifests.load(key);
       manifests.verify(manifest);
       List<RemoteObject> objects = new ArrayList<>();

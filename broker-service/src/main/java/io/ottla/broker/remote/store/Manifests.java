@@ -19,6 +19,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.NavigableSet;
 import java.util.TreeSet;
+import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 import java.util.function.LongSupplier;
 import java.util.function.Predicate;
@@ -96,6 +97,18 @@ public final class Manifests {
     return failure.reason() == Reason.MISSING || failure.reason() == Reason.CORRUPT;
   }
 
+  /** Returns the loaded value, or null if an object is missing or corrupt. */
+  public static <T> @Nullable T unlessLost(Supplier<T> load) {
+    try {
+      return load.get();
+    } catch (BucketException e) {
+      if (!isLost(e)) {
+        throw e;
+      }
+      return null;
+    }
+  }
+
   /** Returns the number for the manifest that replaces the one with this key. */
   public static long nextNumber(@Nullable String previousKey) {
     Name previous = previousKey == null ? null : ObjectKeys.parse(previousKey);
@@ -136,12 +149,12 @@ public final class Manifests {
 
   /** Ignores the objects below an offset, which the returned manifest omits although the stored one may list them. */
   public @Nullable Stored findNewest(String directory, Predicate<Name> eligible, long startOffset) {
-    return findNewest(directory, eligible, startOffset, _ -> {});
+    return findNewest(directory, eligible, startOffset, (_, _) -> {});
   }
 
-  /** @param skipped receives the key of each manifest that is passed over because it is incomplete */
+  /** @param skipped receives the key of each incomplete manifest that is passed over, and its problem */
   public @Nullable Stored findNewest(String directory, Predicate<Name> eligible, long startOffset,
-      Consumer<String> skipped) {
+      BiConsumer<String, String> skipped) {
     NavigableSet<Name> tried = new TreeSet<>(Name.OLDEST_FIRST);
     String firstProblem = null;
     for (int listing = 0; listing < MAX_LISTINGS; listing++) {
@@ -162,7 +175,7 @@ public final class Manifests {
             if (!isLost(e)) {
               throw e;
             }
-            skipped.accept(name.key());
+            skipped.accept(name.key(), String.valueOf(e.getMessage()));
             firstProblem = firstProblem == null ? e.getMessage() : firstProblem;
           }
         }

@@ -1,15 +1,18 @@
 package io.ottla.broker.remote.upload;
 
 import io.ottla.broker.log.PartitionLog;
+import io.ottla.broker.remote.bucket.Bucket;
 import io.ottla.broker.remote.bucket.BucketException;
 import io.ottla.broker.remote.format.Manifest;
 import io.ottla.broker.remote.format.ObjectKeys;
+import io.ottla.broker.remote.format.ObjectKeys.Name;
 import io.ottla.broker.remote.format.ObjectMetaBuilder.Built;
 import io.ottla.broker.remote.format.RemoteObject;
 import io.ottla.broker.remote.store.Manifests;
 import io.ottla.common.metadata.remote.RemoteLog;
-import java.util.ArrayList;
-import java.util.List;
+import io.ottla.common.metadata.settings.RemoteConfigs;
+import java.util.LinkedHashMap;
+import java.util.Map;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -44,11 +47,15 @@ final class Adoption {
   /** Returns the newest complete manifest, and detaches its objects that contradict the leader's newer records. */
   Result adopt(Leader leader, Tiering tiering) {
     RemoteLog remote = tiering.log();
-    List<String> incomplete = new ArrayList<>();
+    Map<String, String> incomplete = new LinkedHashMap<>();
     Manifests.Stored newest = findNewest(tiering, incomplete);
     Manifest found = newest == null ? Manifest.empty(remote.startOffset())
         : newest.manifest().startingAt(remote.startOffset(), context.manifests()::page);
-    incomplete.forEach(key -> detached.addIncomplete(tiering, key, found));
+    if (!tiering.settings().lossAccepted()) {
+      incomplete.forEach((key, problem) -> requireDispensable(key, problem, found, leader));
+    }
+    detachUnlisted(tiering, found, leader);
+    incomplete.keySet().forEach(key -> detached.addIncomplete(tiering, key, found));
     if (newest == null) {
       return new Result(found, -1);
     }
@@ -76,6 +83,49 @@ final class Adoption {
     return new Result(kept, -1);
   }
 
+  /** Fails unless the adopted manifest and the leader's log together have all records of an incomplete manifest. */
+  private void requireDispensable(String key, String problem, Manifest adopted, Leader leader) {
+    Manifest skipped = Manifests.unlessLost(() -> context.manifests().load(key));
+    if (skipped != null) {
+      long from = Math.max(adopted.endOffset(), skipped.startOffset());
+      long last = skipped.endOffset() - 1;
+      if (from > last || (leader.has(from) && leader.has(last) && leader.log().epochOf(last) == skipped.lastEpoch())) {
+        return;
+      }
+    }
+    throw new BucketException(BucketException.Reason.CORRUPT, problem + " Restore the object, or set "
+        + RemoteConfigs.ACCEPT_LOSS + "=true. The leader may lack records of " + key + ".");
+  }
+
+  /**
+   * Protects the objects whose records exist nowhere else, although their manifest was deleted or never written. Fails
+   * if new records would take their offsets, unless the operator has accepted that.
+   */
+  private void detachUnlisted(Tiering tiering, Manifest adopted, Leader leader) {
+    Name newest = null;
+    Name beyondLog = null;
+    for (Bucket.Entry entry : context.bucket().entries(directory, true)) {
+      Name name = ObjectKeys.parse(entry.key());
+      if (name != null && name.type() == ObjectKeys.Type.LOG && isEligible(name, tiering)
+          && name.number() >= adopted.endOffset() && !leader.has(name.number())) {
+        newest = newest == null || Name.OLDEST_FIRST.compare(name, newest) > 0 ? name : newest;
+        beyondLog = name.number() >= leader.log().logEndOffset() ? name : beyondLog;
+      }
+    }
+    if (beyondLog != null && !tiering.settings().lossAccepted()) {
+      throw new BucketException(BucketException.Reason.MISSING, "No manifest names " + beyondLog.key()
+          + ", whose records the leader lacks. Restore a deleted manifest, or set " + RemoteConfigs.ACCEPT_LOSS
+          + "=true.");
+    }
+    if (newest != null) {
+      detached.addAllUpTo(newest, "neither the adopted manifest nor the leader has the records of " + newest.key());
+    }
+  }
+
+  private static boolean isEligible(Name name, Tiering tiering) {
+    return name.generation() > tiering.deletedGeneration() && name.generation() <= tiering.generation();
+  }
+
   /** Closes the gap between the kept objects and the local log with the first records of the object that is dropped. */
   private Manifest withPrefixOfNextObject(Manifest kept, Manifest found, long agreed, Leader leader, Tiering tiering) {
     RemoteObject next = context.manifests().objectAt(found, kept.endOffset());
@@ -87,13 +137,12 @@ final class Adoption {
     return prefix == null ? kept : kept.with(prefix.object(), prefix.meta().epochs());
   }
 
-  private Manifests.@Nullable Stored findNewest(Tiering tiering, List<String> incomplete) {
+  /** @param incomplete receives the key and the problem of each newer manifest */
+  private Manifests.@Nullable Stored findNewest(Tiering tiering, Map<String, String> incomplete) {
     RemoteLog remote = tiering.log();
     Manifests.Stored newest;
     try {
-      newest = context.manifests().findNewest(directory,
-          name -> name.generation() > tiering.deletedGeneration() && name.generation() <= tiering.generation(), 0,
-          incomplete::add);
+      newest = context.manifests().findNewest(directory, name -> isEligible(name, tiering), 0, incomplete::put);
     } catch (BucketException e) {
       if (e.reason() != BucketException.Reason.CORRUPT || !remote.isEmpty()) {
         throw e;

@@ -1,17 +1,16 @@
 package io.ottla.broker.remote.upload;
 
 import io.ottla.broker.remote.bucket.Bucket;
-import io.ottla.broker.remote.bucket.BucketException;
 import io.ottla.broker.remote.format.Manifest;
 import io.ottla.broker.remote.format.ObjectKeys;
+import io.ottla.broker.remote.format.ObjectKeys.Name;
 import io.ottla.broker.remote.format.PageEntry;
 import io.ottla.broker.remote.format.RemoteObject;
 import io.ottla.broker.remote.status.RemoteStatus.Counter;
 import io.ottla.broker.remote.store.Manifests;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.function.Supplier;
-import org.jspecify.annotations.Nullable;
+import java.util.function.Predicate;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -51,15 +50,18 @@ final class DetachedObjects {
 
   /** Protects the objects that an incomplete manifest names, and that the adopted manifest lacks. */
   void addIncomplete(Tiering tiering, String key, Manifest adopted) {
-    Manifest manifest = unlessLost(() -> context.manifests().load(key));
+    Name name = ObjectKeys.require(key, ObjectKeys.Type.MANIFEST);
+    Manifest manifest = Manifests.unlessLost(() -> context.manifests().load(key));
     if (manifest == null) {
+      addAllUpTo(name, "the manifest " + key + " is unreadable");
       return;
     }
     // A manifest cannot have a gap, so a lost page ends one detached manifest and starts the next.
     List<RemoteObject> run = new ArrayList<>();
     for (PageEntry page : manifest.pages()) {
-      List<RemoteObject> objects = unlessLost(() -> context.manifests().page(page));
+      List<RemoteObject> objects = Manifests.unlessLost(() -> context.manifests().page(page));
       if (objects == null) {
+        addAllUpTo(name, "the page " + page.key() + " is unreadable");
         addRun(tiering, manifest, run, adopted);
         run.clear();
       } else {
@@ -79,17 +81,24 @@ final class DetachedObjects {
     }
   }
 
-  private static <T> @Nullable T unlessLost(Supplier<T> load) {
-    try {
-      return load.get();
-    } catch (BucketException e) {
-      if (!Manifests.isLost(e)) {
-        throw e;
-      }
-      LOG.error("event=remote_manifest_unreadable reason=\"{}\" effect=\"the sweep deletes the objects that only this "
-          + "manifest or page names\"", e.getMessage());
-      return null;
-    }
+  /**
+   * Protects unknown objects with an empty detached manifest. It stands for all objects that the writer of the given
+   * key, or an earlier writer, can have named. Its key is not random, so a retry writes no second manifest.
+   */
+  void addAllUpTo(Name writer, String reason) {
+    Manifests.Stored stored =
+        context.manifests().write(prefix, writer.leaderEpoch(), 0, writer.generation(), Manifest.empty(0), () -> 0);
+    context.status().add(Counter.CORRUPT_OBJECTS, 1);
+    LOG.error("event=remote_records_detached manifest={} reason=\"{}\" effect=\"the sweep spares all earlier objects "
+        + "until this manifest is deleted\"", stored.key(), reason);
+  }
+
+  /** Returns the objects that an empty detached manifest protects, which include those of a restore's source. */
+  static Predicate<Name> allUpTo(String detachedManifest) {
+    Name marker = ObjectKeys.require(detachedManifest, ObjectKeys.Type.MANIFEST);
+    return name -> !ObjectKeys.directoryOf(name.key()).equals(ObjectKeys.directoryOf(detachedManifest))
+        || name.generation() < marker.generation()
+        || (name.generation() == marker.generation() && name.leaderEpoch() <= marker.leaderEpoch());
   }
 
   /** Returns the keys of the detached manifests. */

@@ -109,7 +109,7 @@ final class Garbage {
   boolean sweep(Tiering tiering, List<String> detachedManifests) {
     long oldMs = cluster.earliestMs() - ORPHAN_AGE_MS;
     Predicate<Name> needed =
-        detachedManifests.stream().map(this::keysOf).reduce(keysOf(tiering.log().manifest()), Predicate::or);
+        detachedManifests.stream().map(this::detachedKeysOf).reduce(keysOf(tiering.log().manifest()), Predicate::or);
     List<String> orphans = new ArrayList<>();
     List<String> directories = new ArrayList<>(tiering.adoptedDirectories());
     directories.addFirst(directory);
@@ -130,6 +130,11 @@ final class Garbage {
       context.bucket().abortUploads(listed, oldMs);
     }
     return true;
+  }
+
+  private Predicate<Name> detachedKeysOf(String manifestKey) {
+    return context.manifests().load(manifestKey).bytes() == 0 ? DetachedObjects.allUpTo(manifestKey)
+        : keysOf(manifestKey);
   }
 
   private Predicate<Name> keysOf(@Nullable String manifestKey) {

@@ -2,14 +2,9 @@ package io.ottla.broker.remote.upload;
 
 import io.ottla.broker.log.PartitionLog;
 import io.ottla.broker.partition.LeaderOffsets;
-import java.util.function.IntConsumer;
 
-/**
- * A leader's log, and its offsets at one moment.
- *
- * @param onAdoptionAttempted see {@link io.ottla.broker.partition.LocalReplica#onAdoptionAttempted}
- */
-record Leader(PartitionLog log, LeaderOffsets offsets, Fence fence, IntConsumer onAdoptionAttempted) {
+/** A leader's log, and its offsets at one moment. */
+record Leader(PartitionLog log, LeaderOffsets offsets, Fence fence) {
   /** See {@link io.ottla.broker.partition.LocalReplica#fenceForAdoption}. */
   interface Fence {
     boolean stopAppends(int leaderEpoch, long logEndOffset);
@@ -21,6 +16,11 @@ record Leader(PartitionLog log, LeaderOffsets offsets, Fence fence, IntConsumer 
 
   long stableEnd() {
     return offsets.lastStableOffset();
+  }
+
+  /** Returns whether the local log has the offset. */
+  boolean has(long offset) {
+    return log.logStartOffset() <= offset && offset < log.logEndOffset();
   }
 
   /** Returns whether the high watermark has reached the records of this epoch, and so includes all earlier commits. */

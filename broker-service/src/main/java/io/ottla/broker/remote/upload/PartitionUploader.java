@@ -165,11 +165,7 @@ final class PartitionUploader {
     }
     RemoteLog remote = tiering.log();
     if (!tiering.isVerified()) {
-      try {
-        return adopt(leader, tiering);
-      } finally {
-        leader.onAdoptionAttempted().accept(leader.epoch());
-      }
+      return adopt(leader, tiering);
     }
     long start = cluster.allowsDeletion() ? retention.start(leader, remote) : remote.startOffset();
     if (start > remote.startOffset() && cluster.allowsDeletion()) {
@@ -192,7 +188,7 @@ final class PartitionUploader {
   private @Nullable Attempt adopt(Leader leader, Tiering tiering) {
     Adoption.Result adopted = adoption.adopt(leader, tiering);
     Attempt attempt = writeManifest(tiering, adopted.manifest(), List.of(), null);
-    // The fence follows the PUT, so that an outage of the bucket does not stop the producers.
+    // The fence follows the PUT, so that an outage of the bucket does not stop reads or permitted appends.
     if (adopted.resetFrom() >= 0 && !leader.fence().stopAppends(leader.epoch(), adopted.resetFrom())) {
       garbage.addOrphans(attempt.created(), attempt.deleteDelayMs());
       return null;

@@ -19,6 +19,7 @@ import io.ottla.common.id.TopicIdPartition;
 import io.ottla.common.metadata.MetadataImage;
 import io.ottla.common.metadata.TopicImage;
 import io.ottla.common.metadata.remote.RemoteLog;
+import io.ottla.common.metadata.settings.RemoteConfigs;
 import io.ottla.common.process.NodeThreads;
 import io.ottla.common.random.RandomSource;
 import io.ottla.common.wire.admin.CommitRemoteLogsRequest.Commit;
@@ -51,6 +52,8 @@ public final class RemoteUploads implements RemoteTask, AutoCloseable {
   private static final long ADOPTION_POLL_MS = 1_000;
   private static final long SYNC_POLL_MS = 20;
   private static final long SYNC_RETRY_MS = 500;
+  private static final String WRITES_REJECTED = "The leader rejects writes until its log is verified, unless you set "
+      + RemoteConfigs.ACCEPT_LOSS + "=true, which can lose uploaded records. ";
 
   private final UploadContext context;
   private final BrokerView view;
@@ -84,11 +87,18 @@ public final class RemoteUploads implements RemoteTask, AutoCloseable {
         TimeUnit.MILLISECONDS);
   }
 
-  /** Starts an adoption before the next regular check, because the partition's producers wait for it. */
-  private void checkAdoptions() {
-    if (replicas.get().stream().anyMatch(LocalReplica::awaitsAdoption)) {
-      check();
+  /** Starts or retries an adoption before the next regular check, because the partition's producers wait for it. */
+  private synchronized void checkAdoptions() {
+    if (!closed && !view.clusterId().isEmpty()) {
+      replicas.get().stream().filter(replica -> replica.leads() && replica.awaitsAdoption())
+          .forEach(replica -> taskOf(replica).check());
     }
+  }
+
+  private Task taskOf(LocalReplica replica) {
+    Task task = tasks.computeIfAbsent(replica.id(), _ -> new Task(replica));
+    task.replica = replica;
+    return task;
   }
 
   /** Schedules each tiered partition that this broker leads or still has work for, and the pending deletions. */
@@ -98,7 +108,7 @@ public final class RemoteUploads implements RemoteTask, AutoCloseable {
     }
     for (LocalReplica replica : replicas.get()) {
       if (replica.leads() && replica.remote() != null) {
-        tasks.computeIfAbsent(replica.id(), _ -> new Task(replica)).replica = replica;
+        taskOf(replica);
       }
     }
     tasks.values().removeIf(task -> !task.check());
@@ -216,8 +226,7 @@ public final class RemoteUploads implements RemoteTask, AutoCloseable {
     Leader leader() {
       LocalReplica current = replica;
       LeaderOffsets offsets = current.leads() && !current.dir().isHung() ? current.leaderOffsets() : null;
-      return offsets == null ? null
-          : new Leader(current.log(), offsets, current::fenceForAdoption, current::onAdoptionAttempted);
+      return offsets == null ? null : new Leader(current.log(), offsets, current::fenceForAdoption);
     }
 
     /** Returns false if the task is no longer needed. */
@@ -318,7 +327,7 @@ public final class RemoteUploads implements RemoteTask, AutoCloseable {
       if (problem == null) {
         context.status().succeeded(id);
       } else if (replica.leads() && replica.remote() != null) {
-        context.status().failed(id, problem);
+        context.status().failed(id, replica.awaitsAdoption() ? WRITES_REJECTED + problem : problem);
         if (lastProblem == null) {
           LOG.warn("event=upload_failed partition={} topic={} reason=\"{}\"", id, replica.topic(), problem);
         }

@@ -24,7 +24,7 @@ import org.jspecify.annotations.Nullable;
  */
 record Tiering(long index, int leaderEpoch, long generation, RemoteLog log, long deletedGeneration,
     List<String> adoptedDirectories, Object schemas, Settings settings) {
-  record Settings(boolean copyDisabled, long flushMs, long objectBytes, long deleteDelayMs) {}
+  record Settings(boolean copyDisabled, long flushMs, long objectBytes, long deleteDelayMs, boolean lossAccepted) {}
 
   /** Returns null unless the partition exists and is tiered. */
   static @Nullable Tiering of(MetadataImage image, TopicIdPartition id) {
@@ -44,7 +44,7 @@ record Tiering(long index, int leaderEpoch, long generation, RemoteLog log, long
             .toList(),
         List.of(remote.generation(), image.registry().revision(), topic.schema(), topic.typing()),
         new Settings(settings.remoteCopyDisabled(), settings.remoteFlushMs(), settings.segmentBytes(),
-            settings.fileDeleteDelayMs()));
+            settings.fileDeleteDelayMs(), settings.remoteLossAccepted()));
   }
 
   /** Returns the origins whose objects may be deleted. The controller gives each origin to at most one topic. */

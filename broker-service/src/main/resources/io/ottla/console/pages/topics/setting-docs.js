@@ -198,6 +198,11 @@ export const SETTING_DOCS = {
     values: "true or false",
     choices: ["true", "false"],
   },
+  "remote.recovery.accept.loss": {
+    description: "Whether a tiered partition accepts writes while it is unverified after a quorum recovery, which can lose uploaded records. Each recovery resets this setting.",
+    values: "true or false",
+    choices: ["true", "false"],
+  },
   "remote.storage.enable": {
     description: "Whether older records move to the bucket. Not for compacted topics. The cluster default is copied to new topics, and does not change existing ones.",
     values: "true or false",

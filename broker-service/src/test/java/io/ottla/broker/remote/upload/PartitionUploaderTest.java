@@ -47,12 +47,6 @@ class PartitionUploaderTest {
     cluster.verify(manifests, manifests.load(requireNonNull(cluster.remote().manifest())));
   }
 
-  private void passSweep() {
-    cluster.pass(DELAY_MS);
-    cluster.pass(DAY_MS + 1);
-    cluster.pass(DELAY_MS);
-  }
-
   @Test
   void aClosedSegmentIsDueImmediatelyAndTheActiveSegmentWithinTheFlushTime() {
     cluster.produce(6);
@@ -163,7 +157,7 @@ class PartitionUploaderTest {
     cluster.brokers.getFirst().restart();
     cluster.pass(DELAY_MS);
     assertThat(cluster.bucket.keys()).hasSizeGreaterThan(cluster.committedKeys().size());
-    passSweep();
+    cluster.passSweep();
     assertOnlyCommittedObjectsRemain();
   }
 
@@ -242,7 +236,7 @@ class PartitionUploaderTest {
   @Test
   void retentionContinuesIntoTheLocalLogWhileUploadsAreDisabled() {
     upload(4);
-    cluster.settings = new Tiering.Settings(true, 0, SEGMENT_BYTES, DELAY_MS);
+    cluster.settings = new Tiering.Settings(true, 0, SEGMENT_BYTES, DELAY_MS, false);
     upload(20);
     assertThat(cluster.remote().endOffset()).isEqualTo(8);
     cluster.retain(-1, 500);
@@ -308,10 +302,10 @@ class PartitionUploaderTest {
     cluster.setRemote(new Manifests(cluster.bucket, 0).write(DIRECTORY, 1, 0, 1, manifest, () -> 1).toLog(1));
     cluster.setRemote(cluster.remote().startingAt(8));
     cluster.settle();
-    passSweep();
+    cluster.passSweep();
     assertThat(cluster.bucket.keys()).containsAll(sourceKeys);
     cluster.adoptedDirectories = List.of(source);
-    passSweep();
+    cluster.passSweep();
     assertOnlyCommittedObjectsRemain();
   }
 
@@ -326,13 +320,13 @@ class PartitionUploaderTest {
     cluster.recovering = true;
     cluster.retain(1, -1);
     cluster.recoverQuorum(copy);
-    passSweep();
+    cluster.passSweep();
     assertThat(cluster.remote()).extracting(RemoteLog::generation, RemoteLog::startOffset, RemoteLog::endOffset)
         .containsExactly(2L, 0L, 48L);
     assertThat(cluster.bucket.keys()).containsAll(keys);
     cluster.retain(-1, -1);
     cluster.recovering = false;
-    passSweep();
+    cluster.passSweep();
     assertOnlyCommittedObjectsRemain();
   }
 
@@ -393,7 +387,7 @@ class PartitionUploaderTest {
     assertThat(cluster.remote()).extracting(RemoteLog::startOffset, RemoteLog::endOffset).containsExactly(0L, 12L);
     cluster.verify(cluster.inspector(), cluster.inspector().load(requireNonNull(cluster.remote().manifest())));
 
-    passSweep();
+    cluster.passSweep();
     assertThat(cluster.remote().endOffset()).isEqualTo(13);
     Manifest detached = cluster.inspector().load(cluster.detachedManifests().getFirst());
     assertThat(detached).extracting(Manifest::startOffset, Manifest::endOffset).containsExactly(12L, 16L);
@@ -411,7 +405,7 @@ class PartitionUploaderTest {
     cluster.bucket.remove(objects.get(olderIsComplete ? 1 : 0).key());
     cluster.recoverQuorum(copy);
     cluster.settle();
-    passSweep();
+    cluster.passSweep();
     assertThat(cluster.objects()).doesNotContain(last);
     assertThat(cluster.bucket.keys()).contains(last.key(), last.metaKey());
     assertThat(cluster.detachedManifests()).map(key -> cluster.inspector().load(key).startOffset())
@@ -424,23 +418,13 @@ class PartitionUploaderTest {
     State copy = cluster.state();
     upload(4);
     upload(40);
-    RemoteObject last = cluster.objects().getLast();
+    List<String> keys = cluster.objects().stream().map(RemoteObject::key).toList();
     cluster.bucket.remove(cluster.inspector().load(requireNonNull(cluster.remote().manifest())).pages().get(1).key());
     cluster.recoverQuorum(copy);
     cluster.settle();
-    passSweep();
-    assertThat(cluster.detachedManifests()).hasSize(2);
-    assertThat(cluster.bucket.keys()).contains(last.key());
-  }
-
-  @Test
-  void aFailedAdoptionAlsoReleasesTheProducers() {
-    recoverWithLaggingLeader();
-    try (var _ = cluster.bucket.fail(Reason.UNAVAILABLE, _ -> true)) {
-      assertThatThrownBy(cluster.leader().uploader::prepare).isInstanceOf(BucketException.class);
-    }
-    assertThat(cluster.leader().attemptedEpoch).isEqualTo(cluster.state().epoch());
-    assertThat(cluster.leader().fenced).isFalse();
+    cluster.passSweep();
+    assertThat(cluster.detachedManifests()).as("two runs of objects, and the marker of the page").hasSize(3);
+    assertThat(cluster.bucket.keys()).containsAll(keys);
   }
 
   @Test
@@ -463,13 +447,13 @@ class PartitionUploaderTest {
     cluster.recovering = false;
     cluster.sync();
     assertThat(cluster.remote()).extracting(RemoteLog::startOffset, RemoteLog::endOffset).containsExactly(44L, 48L);
-    passSweep();
+    cluster.passSweep();
     Manifest detached = cluster.inspector().load(cluster.detachedManifests().getFirst());
     assertThat(detached).extracting(Manifest::startOffset, Manifest::endOffset).containsExactly(0L, 40L);
     cluster.verify(cluster.inspector(), detached);
 
     cluster.detachedManifests().forEach(cluster.bucket::remove);
-    passSweep();
+    cluster.passSweep();
     assertOnlyCommittedObjectsRemain();
   }
 

@@ -69,6 +69,8 @@ final class SimCluster {
     IMAGE_LACKS_THE_PREVIOUS_LEADERS_COMMITS,
     UPLOADS_PASS_THE_LAST_STABLE_OFFSET,
     RECOVERY_LEAVES_THE_LOG_VERIFIED,
+    LEADER_APPENDS_BEFORE_THE_ADOPTION,
+    SWEEP_IGNORES_UNREADABLE_MANIFESTS,
     NAMES_ARE_NOT_RANDOM
   }
 
@@ -82,7 +84,7 @@ final class SimCluster {
   final NavigableMap<Long, byte[]> batches = new TreeMap<>();
   final List<AbortedTransaction> aborted = new ArrayList<>();
   final List<Broker> brokers;
-  Tiering.Settings settings = new Tiering.Settings(false, 3_600_000, SEGMENT_BYTES, DELAY_MS);
+  Tiering.Settings settings = new Tiering.Settings(false, 3_600_000, SEGMENT_BYTES, DELAY_MS, false);
   Hold hold = Hold.NONE;
   CheckpointGate gate = CheckpointGate.OPEN;
   Object schemas = 0;
@@ -153,6 +155,7 @@ final class SimCluster {
 
   private void append(Consumer<PartitionLog> append) {
     long offset = end();
+    assertThat(batches).as("the offsets of acknowledged records").doesNotContainKey(offset);
     onAll(append);
     ByteBuffer batch = leader().log.reader().read(offset, 1, end()).readFully();
     byte[] bytes = new byte[batch.remaining()];
@@ -169,6 +172,9 @@ final class SimCluster {
 
   private void start(State next) {
     history.add(next);
+    if (end() < next.log().endOffset()) {
+      onAll(log -> log.truncation().resetTo(next.log().endOffset()));
+    }
     onAll(log -> log.startEpoch(next.epoch()));
     leader().highWatermark = end();
   }
@@ -179,6 +185,24 @@ final class SimCluster {
     long generation = bug == Bug.RECOVERY_LEAVES_THE_LOG_VERIFIED ? old.generation() : old.generation() + 1;
     start(new State(copy.leader(), old.epoch() + 1_000, generation, copy.log(), old.recoveryEpoch() + 1));
     brokers.forEach(Broker::restart);
+  }
+
+  /** Recovers the quorum after the loss of both replicas, so that only the bucket has the records. */
+  void recoverWithEmptyDisks(State copy) {
+    onAll(log -> log.truncation().resetTo(0));
+    sequences.clear(); // the logs have forgotten their producers
+    recoverQuorum(copy);
+  }
+
+  void acceptLoss() {
+    settings = new Tiering.Settings(settings.copyDisabled(), settings.flushMs(), settings.objectBytes(),
+        settings.deleteDelayMs(), true);
+  }
+
+  /** Models the check that {@code LocalReplica} makes before an append. */
+  boolean acceptsAppends() {
+    return remote().generation() == state().generation() || settings.lossAccepted()
+        || bug == Bug.LEADER_APPENDS_BEFORE_THE_ADOPTION;
   }
 
   void setRemote(RemoteLog log) {
@@ -229,6 +253,15 @@ final class SimCluster {
   void pass(long ms) {
     nowMs += ms;
     settle();
+  }
+
+  void passSweep() {
+    if (bug == Bug.SWEEP_IGNORES_UNREADABLE_MANIFESTS) {
+      detachedManifests().stream().filter(key -> inspector().load(key).bytes() == 0).forEach(bucket::remove);
+    }
+    pass(DELAY_MS);
+    pass(DAY_MS + 1);
+    pass(DELAY_MS);
   }
 
   /** Returns a reader without a cache, whose requests neither fail nor count. */
@@ -286,7 +319,6 @@ final class SimCluster {
     final Semaphore capacity = new Semaphore(1_000);
     PartitionUploader uploader;
     boolean fenced;
-    int attemptedEpoch = -1;
     /** The replica applies the metadata before the broker publishes the image. */
     State role = state();
     State image = state();
@@ -344,7 +376,7 @@ final class SimCluster {
               brokers.get(1 - number).log.logStartOffset()), (_, end) -> {
                 fenced = end == log.logEndOffset();
                 return fenced;
-              }, epoch -> attemptedEpoch = epoch);
+              });
     }
 
     @Override

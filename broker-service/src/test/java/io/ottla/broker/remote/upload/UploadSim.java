@@ -10,6 +10,7 @@ import io.ottla.broker.remote.store.Manifests;
 import io.ottla.broker.remote.store.RemoteCommits.Kind;
 import io.ottla.broker.remote.store.RemoteCommits.Outcome;
 import io.ottla.broker.remote.upload.SimCluster.Broker;
+import io.ottla.broker.remote.upload.SimCluster.State;
 import io.ottla.common.error.OttlaException;
 import io.ottla.common.metadata.remote.RemoteLog;
 import io.ottla.common.wire.admin.CommitRemoteLogsRequest.Commit;
@@ -26,7 +27,9 @@ import java.util.Set;
  */
 final class UploadSim {
   private static final int STEPS = 250;
+  private static final int STEPS_AFTER_RECOVERY = 20;
   private static final int PRODUCERS = 2;
+  private static final int LAST_APPENDING_EVENT = 6;
   private static final Outcome UNKNOWN = new Outcome(Kind.UNKNOWN, "");
 
   private final Random random;
@@ -47,19 +50,27 @@ final class UploadSim {
     retentionBytes = random.nextBoolean() ? 1_000 + random.nextInt(3_000) : -1;
     cluster.retain(-1, retentionBytes);
     cluster.settings = new Tiering.Settings(false, random.nextBoolean() ? 0 : 3_600_000, SimCluster.SEGMENT_BYTES,
-        SimCluster.DELAY_MS);
+        SimCluster.DELAY_MS, random.nextBoolean());
   }
 
   /** Returns the number of metadata changes. */
   int run() {
     cluster.bucket.before(this::duringRequest);
     cluster.bucket.delayPuts(_ -> faults && random.nextInt(25) == 0);
-    for (int step = 0; step < STEPS; step++) {
+    runAndConverge(STEPS);
+    recoverQuorum(); // all records are uploaded now, which is rare during the random steps
+    runAndConverge(STEPS_AFTER_RECOVERY);
+    recoverWithUnreadableManifest();
+    return cluster.history.size();
+  }
+
+  private void runAndConverge(int steps) {
+    faults = true;
+    for (int step = 0; step < steps; step++) {
       event();
       check();
     }
     converge();
-    return cluster.history.size();
   }
 
   private void duringRequest(MemoryBucket.Request request) {
@@ -73,7 +84,11 @@ final class UploadSim {
 
   private void event() {
     Broker broker = cluster.brokers.get(random.nextInt(2));
-    switch (random.nextInt(32)) {
+    int kind = random.nextInt(32);
+    if (kind <= LAST_APPENDING_EVENT && !cluster.acceptsAppends()) {
+      return;
+    }
+    switch (kind) {
       case 0, 1, 2, 3 -> cluster.produce(1 + random.nextInt(4));
       case 4 -> cluster.produceInTransaction(random.nextInt(PRODUCERS));
       case 5, 6 -> cluster.endTransaction(random.nextInt(PRODUCERS), random.nextBoolean());
@@ -107,13 +122,14 @@ final class UploadSim {
   private void rareEvent(Broker broker) {
     switch (random.nextInt(5)) {
       case 0 -> {
-        deletedEnd = Math.max(deletedEnd, Math.max(0, cluster.end() - random.nextInt(40)));
-        cluster.setRemote(cluster.remote().startingAt(deletedEnd));
+        if (!cluster.batches.containsKey(cluster.end())) { // the leader's log is not behind the bucket
+          deletedEnd = Math.max(deletedEnd, Math.max(0, cluster.end() - random.nextInt(40)));
+          cluster.setRemote(cluster.remote().startingAt(deletedEnd));
+        }
       }
       case 1 -> {
         if (running.isEmpty()) {
-          delayed.clear();
-          cluster.recoverQuorum(cluster.history.get(Math.max(0, cluster.history.size() - 1 - random.nextInt(6))));
+          recoverQuorum();
         }
       }
       case 2 -> {
@@ -127,6 +143,19 @@ final class UploadSim {
           broker.log.segments().roll();
         }
       }
+    }
+  }
+
+  private void recoverQuorum() {
+    delayed.clear();
+    State copy = cluster.history.get(Math.max(0, cluster.history.size() - 1 - random.nextInt(6)));
+    RemoteLog remote = cluster.remote();
+    // If the bucket has all records, the loss of the disks must lose none of them.
+    if (!cluster.settings.lossAccepted() && !remote.isEmpty() && remote.endOffset() == cluster.end()
+        && remote.generation() == cluster.state().generation()) {
+      cluster.recoverWithEmptyDisks(copy);
+    } else {
+      cluster.recoverQuorum(copy);
     }
   }
 
@@ -191,6 +220,7 @@ final class UploadSim {
     faults = false;
     cluster.bucket.completeLatePuts();
     delayed.forEach(cluster::decide);
+    cluster.settle();
     for (int producer = 0; producer < PRODUCERS; producer++) {
       cluster.endTransaction(producer, false);
     }
@@ -205,5 +235,22 @@ final class UploadSim {
     assertThat(cluster.remote().endOffset()).as("the remote end").isEqualTo(cluster.end());
     assertThat(cluster.bucket.keys()).containsExactlyElementsOf(cluster.committedKeys());
     cluster.brokers.forEach(broker -> assertThat(broker.capacity.availablePermits()).isEqualTo(1_000));
+    assertThat(cluster.batches.tailMap(cluster.end())).as("the lost batches").isEmpty();
+  }
+
+  /** Even after the operator has accepted the loss, no object of a corrupt manifest or page is deleted. */
+  private void recoverWithUnreadableManifest() {
+    List<String> keys = cluster.bucket.keys();
+    List<String> lists = keys.stream().filter(key -> key.endsWith(".json")).toList();
+    if (lists.isEmpty()) {
+      return;
+    }
+    cluster.retain(-1, -1);
+    cluster.bucket.corrupt(lists.get(random.nextInt(lists.size())), 50);
+    cluster.recoverQuorum(cluster.history.getFirst());
+    cluster.acceptLoss();
+    cluster.settle();
+    cluster.passSweep();
+    assertThat(cluster.bucket.keys()).containsAll(keys);
   }
 }

@@ -10,6 +10,7 @@ public final class RemoteConfigs {
   public static final String BACKUP_ENABLE = "remote.backup.enable";
   public static final String COPY_DISABLE = "remote.log.copy.disable";
   public static final String DELETE_ON_DISABLE = "remote.log.delete.on.disable";
+  public static final String ACCEPT_LOSS = "remote.recovery.accept.loss";
   public static final String FLUSH_MS = "remote.flush.ms";
   public static final String LOCAL_RETENTION_MS = "local.retention.ms";
   public static final String LOCAL_RETENTION_BYTES = "local.retention.bytes";
@@ -48,6 +49,9 @@ public final class RemoteConfigs {
             "Whether the uploads of a tiered topic are suspended. Remote records stay readable."),
         ConfigKey.flag(DELETE_ON_DISABLE, DELETE_ON_DISABLE,
             "Whether `remote.storage.enable` may be disabled or reset, which deletes the remote records."),
+        ConfigKey.flag(ACCEPT_LOSS, ACCEPT_LOSS,
+            "Whether a tiered partition accepts writes while it is unverified after a quorum recovery, which can lose "
+                + "uploaded records. Each recovery resets this setting."),
         ConfigKey.number(FLUSH_MS, "log.remote.flush.ms", 3_600_000, 1, MAX, "milliseconds",
             "How long a stable record may wait for its upload or copy. A restore loses about this much."),
         ConfigKey.number(LOCAL_RETENTION_BYTES, "log.local.retention.bytes", SAME_AS_RETENTION, SAME_AS_RETENTION, MAX,

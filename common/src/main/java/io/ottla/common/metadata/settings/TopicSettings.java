@@ -117,6 +117,10 @@ public final class TopicSettings {
     return Boolean.parseBoolean(values.apply(RemoteConfigs.COPY_DISABLE));
   }
 
+  public boolean remoteLossAccepted() {
+    return Boolean.parseBoolean(values.apply(RemoteConfigs.ACCEPT_LOSS));
+  }
+
   public boolean remoteDeleteOnDisable() {
     return Boolean.parseBoolean(values.apply(RemoteConfigs.DELETE_ON_DISABLE));
   }
