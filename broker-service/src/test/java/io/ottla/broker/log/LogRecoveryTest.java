@@ -33,7 +33,7 @@ class LogRecoveryTest {
       }
       log.appender().appendAsLeader(Batches.of("first" + i, "second" + i), log.latestEpoch(), Batches.NOW);
       batchEnds.add(log.logEndOffset());
-      positions.add(directory().file(lastLog()).current.length);
+      positions.add(directory().file(lastLog()).content().length);
     }
     log.close();
     return directory();
@@ -77,12 +77,12 @@ class LogRecoveryTest {
   void aCutAtEveryByteOfTheLastTwoBatchesLeavesTheWholeBatchesBefore() {
     MemoryDisk.Directory directory = writtenLog(18);
     String name = lastLog();
-    byte[] whole = directory.file(name).current.clone();
+    byte[] whole = directory.file(name).content().clone();
     int n = batchEnds.size();
     int from = positions.get(n - 3) < positions.get(n - 2) ? positions.get(n - 3) : 0;
     assertThat(from).as("the last segment holds at least three batches").isPositive();
     for (int cut = from; cut <= whole.length; cut++) {
-      directory.file(name).current = Arrays.copyOf(whole, cut);
+      directory.file(name).setContent(Arrays.copyOf(whole, cut));
       int kept = cut == whole.length ? n - 1 : cut >= positions.get(n - 2) ? n - 2 : n - 3;
 
       LogRecovery.Outcome outcome = recover(directory, batchEnds.get(n - 3), LogRecovery.OnCorruption.LEAVE);
@@ -102,7 +102,7 @@ class LogRecoveryTest {
   void aTailOfZerosOrGarbageIsCutOff() {
     MemoryDisk.Directory directory = writtenLog(18);
     String name = lastLog();
-    byte[] whole = directory.file(name).current.clone();
+    byte[] whole = directory.file(name).content().clone();
     Random random = new Random(11);
     for (int extra = 1; extra < 200; extra += 7) {
       byte[] longer = Arrays.copyOf(whole, whole.length + extra);
@@ -111,13 +111,13 @@ class LogRecoveryTest {
         random.nextBytes(garbage);
         System.arraycopy(garbage, 0, longer, whole.length, extra);
       }
-      directory.file(name).current = longer;
+      directory.file(name).setContent(longer);
 
       LogRecovery.Outcome outcome = recover(directory, batchEnds.getLast(), LogRecovery.OnCorruption.LEAVE);
 
       assertThat(Batches.values(open(outcome))).isEqualTo(expected(batchEnds.getLast()));
       assertThat(outcome.report().bytesTruncated()).isEqualTo(extra);
-      assertThat(directory.file(name).current).isEqualTo(whole);
+      assertThat(directory.file(name).content()).isEqualTo(whole);
     }
   }
 
@@ -125,11 +125,11 @@ class LogRecoveryTest {
   void aBatchThatIsSoundButStaleIsCutOff() {
     MemoryDisk.Directory directory = writtenLog(18);
     MemoryFile file = directory.file(lastLog());
-    byte[] whole = file.current.clone();
+    byte[] whole = file.content().clone();
     int last = positions.getLast() - positions.get(positions.size() - 2);
     byte[] longer = Arrays.copyOf(whole, whole.length + last);
     System.arraycopy(whole, whole.length - last, longer, whole.length, last);
-    file.current = longer;
+    file.setContent(longer);
 
     assertThat(Batches.values(open(recover(directory, 0, LogRecovery.OnCorruption.LEAVE))))
         .isEqualTo(expected(batchEnds.getLast()));
@@ -139,13 +139,13 @@ class LogRecoveryTest {
   void aFlippedBitAboveTheRecoveryPointCutsAndBelowItIsDamage() {
     MemoryDisk.Directory directory = writtenLog(18);
     String name = lastLog();
-    byte[] whole = directory.file(name).current.clone();
+    byte[] whole = directory.file(name).content().clone();
     int n = batchEnds.size();
     int from = positions.get(n - 2);
     for (int bit = from * 8; bit < whole.length * 8; bit++) {
       byte[] damaged = whole.clone();
       damaged[bit / 8] ^= (byte) (1 << bit % 8);
-      directory.file(name).current = damaged.clone();
+      directory.file(name).setContent(damaged.clone());
       LogRecovery.Outcome damage = recover(directory, batchEnds.getLast(), LogRecovery.OnCorruption.LEAVE);
       boolean inEpoch = bit / 8 - from >= 12 && bit / 8 - from < 16;
       if (inEpoch && damage.log() != null) {
@@ -153,7 +153,7 @@ class LogRecoveryTest {
       }
       assertThat(damage.report().isCorrupt()).as("bit %d", bit).isTrue();
       assertThat(damage.log()).isNull();
-      assertThat(directory.file(name).current).as("nothing is changed").isEqualTo(damaged);
+      assertThat(directory.file(name).content()).as("nothing is changed").isEqualTo(damaged);
 
       LogRecovery.Outcome torn = recover(directory, batchEnds.get(n - 2), LogRecovery.OnCorruption.LEAVE);
       assertThat(Batches.values(open(torn))).isEqualTo(expected(batchEnds.get(n - 2)));
@@ -165,7 +165,7 @@ class LogRecoveryTest {
     MemoryDisk.Directory directory = writtenLog(60);
     List<String> logs = directory.list().stream().filter(name -> name.endsWith(".log")).sorted().toList();
     MemoryFile third = directory.file(logs.get(2));
-    third.current = Arrays.copyOf(third.current, third.current.length - 5);
+    third.setContent(Arrays.copyOf(third.content(), third.content().length - 5));
 
     LogRecovery.Outcome left = recover(directory, 0, LogRecovery.OnCorruption.LEAVE);
     assertThat(left.report().isCorrupt()).isTrue();
@@ -205,25 +205,25 @@ class LogRecoveryTest {
   void lostOrGarbledIndexesAreRebuilt() {
     MemoryDisk.Directory directory = writtenLog(60);
     List<String> indexes = directory.list().stream().filter(name -> name.endsWith(".index")).sorted().toList();
-    List<byte[]> sound = indexes.stream().map(name -> directory.file(name).current.clone()).toList();
+    List<byte[]> sound = indexes.stream().map(name -> directory.file(name).content().clone()).toList();
     Random random = new Random(5);
     for (int kind = 0; kind < 4; kind++) {
       for (int i = 0; i < indexes.size(); i++) {
         byte[] content = sound.get(i);
         byte[] garbage = new byte[content.length];
         random.nextBytes(garbage);
-        directory.file(indexes.get(i)).current = switch (kind) {
+        directory.file(indexes.get(i)).setContent(switch (kind) {
           case 0 -> new byte[0];
           case 1 -> garbage;
           case 2 -> new byte[content.length];
           default -> Arrays.copyOf(content, Math.max(0, content.length - 3));
-        };
+        });
       }
       LogRecovery.Outcome outcome = recover(directory, 0, LogRecovery.OnCorruption.LEAVE);
       assertThat(Batches.values(open(outcome))).isEqualTo(expected(batchEnds.getLast()));
       assertThat(outcome.report().indexesRebuilt()).as("kind %d", kind).isEqualTo(indexes.size());
       for (int i = 0; i < indexes.size(); i++) {
-        assertThat(directory.file(indexes.get(i)).current).as("index %d, kind %d", i, kind)
+        assertThat(directory.file(indexes.get(i)).content()).as("index %d, kind %d", i, kind)
             .isEqualTo(sound.get(i));
       }
     }
@@ -234,8 +234,8 @@ class LogRecoveryTest {
     MemoryDisk.Directory directory = writtenLog(60);
     PartitionLog log = open(recover(directory, batchEnds.getLast(), LogRecovery.OnCorruption.LEAVE));
     for (String name : directory.list()) {
-      if (name.endsWith(".index") && directory.file(name).current.length >= 16) {
-        byte[] content = directory.file(name).current;
+      if (name.endsWith(".index") && directory.file(name).content().length >= 16) {
+        byte[] content = directory.file(name).content();
         content[7]++;
         content[11]--;
       }
@@ -263,7 +263,7 @@ class LogRecoveryTest {
   @Test
   void aCleanRestartReadsLittle() {
     MemoryDisk.Directory directory = writtenLog(60);
-    long bytes = directory.files.values().stream().mapToLong(file -> file.current.length).sum();
+    long bytes = directory.files.values().stream().mapToLong(file -> file.content().length).sum();
 
     LogRecovery.Outcome outcome = recover(directory, batchEnds.getLast(), LogRecovery.OnCorruption.LEAVE);
 
@@ -280,7 +280,7 @@ class LogRecoveryTest {
     log.appender().appendAsLeader(Batches.of("torn"), 50, Batches.NOW);
     log.startEpoch(51);
     MemoryFile file = directory.file(lastLog());
-    file.current = Arrays.copyOf(file.current, file.current.length - 1);
+    file.setContent(Arrays.copyOf(file.content(), file.content().length - 1));
 
     PartitionLog recovered = open(recover(directory, end, LogRecovery.OnCorruption.LEAVE));
 

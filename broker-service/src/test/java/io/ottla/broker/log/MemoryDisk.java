@@ -143,12 +143,19 @@ public final class MemoryDisk implements LogDirectory {
   /** Turns one bit of a stored file. */
   public synchronized void rot(TopicIdPartition partition, String file, int position) {
     MemoryFile rotten = Objects.requireNonNull(partitions.get(partition), partition.toString()).file(file);
-    rotten.current[position] ^= 4;
+    rotten.content()[position] ^= 4;
+  }
+
+  /** Deletes a stored file durably, as an operator might. */
+  public synchronized void remove(TopicIdPartition partition, String file) {
+    Directory directory = Objects.requireNonNull(partitions.get(partition), partition.toString());
+    Objects.requireNonNull(directory.files.remove(file), file);
+    directory.forcedFiles.remove(file);
   }
 
   /** Size of a stored file. */
   public synchronized int size(TopicIdPartition partition, String file) {
-    return Objects.requireNonNull(partitions.get(partition), partition.toString()).file(file).current.length;
+    return Objects.requireNonNull(partitions.get(partition), partition.toString()).file(file).content().length;
   }
 
   /** Whether the replica has a directory. */

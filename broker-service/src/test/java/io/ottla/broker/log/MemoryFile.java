@@ -17,7 +17,9 @@ final class MemoryFile {
   private final MemoryDisk disk;
   private final MemoryDisk.Directory directory;
   private volatile String name;
-  byte[] current = {};
+  /** The content, followed by spare capacity, so that an append does not copy the whole file. */
+  private byte[] current = {};
+  private int size;
   private byte[] forced = {};
   /** The lowest size since the last force: bytes from there on may be old, new or missing after a power cut. */
   private int lowest;
@@ -33,14 +35,27 @@ final class MemoryFile {
     this.name = name;
   }
 
+  /** Returns the bytes that a running process sees. Changing the array changes the file. */
+  byte[] content() {
+    if (current.length != size) {
+      current = Arrays.copyOf(current, size);
+    }
+    return current;
+  }
+
+  void setContent(byte[] content) {
+    current = content;
+    size = content.length;
+  }
+
   /** Forced bytes stay; of the others any prefix does, ending in zeros or in what was there before. */
   void losePower(Random random) {
     current = onDisk();
     lost.clear();
-    int keep = lowest + random.nextInt(Math.max(current.length, forced.length) - lowest + 1);
-    byte[] left = Arrays.copyOf(Arrays.copyOf(current, Math.min(keep, current.length)), keep);
+    int keep = lowest + random.nextInt(Math.max(size, forced.length) - lowest + 1);
+    byte[] left = Arrays.copyOf(Arrays.copyOf(current, Math.min(keep, size)), keep);
     // Writes reach the disk in any order: from some point on it holds what was there before, if anything.
-    int written = Math.min(keep, current.length);
+    int written = Math.min(keep, size);
     int from = random.nextInt(3) == 0 ? lowest + random.nextInt(written - lowest + 1) : written;
     for (int i = from; i < keep; i++) {
       left[i] = i < forced.length ? forced[i] : 0;
@@ -48,14 +63,14 @@ final class MemoryFile {
     if (random.nextInt(3) == 0) {
       losePages(left, random);
     }
-    current = left;
+    setContent(left);
     forced = left;
     lowest = left.length;
   }
 
   /** The present content as a force leaves it. */
   private byte[] onDisk() {
-    byte[] content = current.clone();
+    byte[] content = Arrays.copyOf(current, size);
     lost.stream().forEach(page -> {
       for (int i = page * PAGE; i < Math.min((page + 1) * PAGE, content.length); i++) {
         content[i] = i < forced.length ? forced[i] : 0;
@@ -103,7 +118,7 @@ final class MemoryFile {
     public long size() throws IOException {
       synchronized (disk) {
         checkOpen();
-        return current.length;
+        return size;
       }
     }
 
@@ -114,8 +129,11 @@ final class MemoryFile {
         disk.failWriteIfAsked();
         int wanted = source.remaining();
         int room = disk.takeRoom(wanted);
-        int at = current.length;
-        current = Arrays.copyOf(current, at + room);
+        int at = size;
+        size += room;
+        if (size > current.length) {
+          current = Arrays.copyOf(current, 2 * size);
+        }
         source.get(current, at, room);
         lost.clear(at / PAGE, pages(at + room));
         if (room < wanted) {
@@ -131,7 +149,7 @@ final class MemoryFile {
       synchronized (disk) {
         checkOpen();
         disk.failReadIfAsked();
-        int count = (int) Math.max(0, Math.min(target.remaining(), current.length - position));
+        int count = (int) Math.max(0, Math.min(target.remaining(), size - position));
         if (count > 0) {
           target.put(current, (int) position, count);
         }
@@ -140,16 +158,16 @@ final class MemoryFile {
     }
 
     @Override
-    public void truncate(long size) throws IOException {
+    public void truncate(long newSize) throws IOException {
       synchronized (disk) {
         checkOpen();
-        if (size > current.length) {
-          throw new IllegalArgumentException("cannot cut " + current.length + " bytes to " + size);
+        if (newSize > size) {
+          throw new IllegalArgumentException("cannot cut " + size + " bytes to " + newSize);
         }
         disk.step();
-        current = Arrays.copyOf(current, (int) size);
-        lost.clear(current.length / PAGE, Math.max(current.length / PAGE, lost.length()));
-        lowest = Math.min(lowest, current.length);
+        size = (int) newSize;
+        lost.clear(size / PAGE, Math.max(size / PAGE, lost.length()));
+        lowest = Math.min(lowest, size);
         disk.step();
       }
     }
@@ -161,7 +179,7 @@ final class MemoryFile {
         try {
           disk.failForceIfAsked();
         } catch (IOException e) {
-          lost.set(lowest / PAGE, pages(current.length));
+          lost.set(lowest / PAGE, pages(size));
           throw e;
         }
         disk.step();

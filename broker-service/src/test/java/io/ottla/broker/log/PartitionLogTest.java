@@ -92,7 +92,7 @@ class PartitionLogTest {
     append(Batches.of("a"));
     append(Batches.of("b"));
     MemoryDisk.Directory directory = (MemoryDisk.Directory) disk.scan().partitions().getFirst();
-    byte[] stored = directory.file("00000000000000000000.log").current;
+    byte[] stored = directory.file("00000000000000000000.log").content();
     stored[stored.length - 1] ^= 1;
     assertThat(log.reader().verified(log.reader().read(0, 10, 2)).remaining()).isPositive();
     LogSlice bad = log.reader().read(1, 100, 2);
@@ -171,7 +171,7 @@ class PartitionLogTest {
     List<String> files = directory().list();
     assertThat(files).filteredOn(name -> name.endsWith(".log")).hasSizeGreaterThan(5).contains(
         "00000000000000000000.log");
-    directory().files.forEach((name, file) -> assertThat(file.current.length).as(name).isLessThanOrEqualTo(400));
+    directory().files.forEach((name, file) -> assertThat(file.content().length).as(name).isLessThanOrEqualTo(400));
     assertThat(Batches.values(log)).hasSize(60).startsWith("v0", "w0", "v1").endsWith("v29", "w29");
     assertThat(log.durableOffset()).isLessThan(log.logEndOffset()).isGreaterThan(50);
   }

@@ -98,7 +98,7 @@ class ProducerEvictionTest {
     broker.send(broker.log(), Batches.produced(Batches.NOW, 7, 2, 0, "a", "b"));
     broker.log().appender().appendMarker(new TransactionMarker(7, (short) 2, 3, 9, true), 1, Batches.NOW);
     evict();
-    byte[] run = broker.directory().file("00000000000000000000.evicted").current;
+    byte[] run = broker.directory().file("00000000000000000000.evicted").content();
     assertThat(HexFormat.of().formatHex(run)).isEqualTo(
         "0000000100000001000000000000000700000000000000070000000000000002000000010000018bcfe56800c5447696"
             + "000000000000000700000003001100020000018bcfe56800000000000000000900000000000000020000000000000000"
@@ -182,7 +182,7 @@ class ProducerEvictionTest {
     broker.send(9, 0);
     evict();
     broker.restart(() -> {});
-    byte[] run = broker.directory().file(broker.files(EVICTED_PRODUCERS_SUFFIX).getFirst()).current;
+    byte[] run = broker.directory().file(broker.files(EVICTED_PRODUCERS_SUFFIX).getFirst()).content();
     run[70] ^= 1;
     assertThatThrownBy(() -> broker.send(1, 0)).isInstanceOf(LogFailedException.class);
     broker.crash();

@@ -167,12 +167,12 @@ class ProducerLogTest {
     fill(8, 0, 30);
     var before = log.producers().states().entries();
     store.closeCleanly(1);
-    byte[] newest = directory().file(snapshots().getLast()).current;
+    byte[] newest = directory().file(snapshots().getLast()).content();
     newest[newest.length / 2] ^= 1;
     restart();
     assertThat(log.producers().states().entries()).isEqualTo(before);
     for (String name : snapshots()) {
-      directory().file(name).current = new byte[] {1, 2, 3};
+      directory().file(name).setContent(new byte[] {1, 2, 3});
     }
     restart();
     assertThat(log.producers().states().entries()).isEqualTo(before);
@@ -187,7 +187,7 @@ class ProducerLogTest {
     fill(7, 0, 10);
     store.closeCleanly(1);
     String name = snapshots().getLast();
-    byte[] other = directory().file(name).current;
+    byte[] other = directory().file(name).content();
     restart();
     log.truncation().truncateTo(0);
     log.startEpoch(2);
@@ -195,7 +195,7 @@ class ProducerLogTest {
       append(Batches.of("other " + i));
     }
     directory().open(name);
-    directory().file(name).current = other;
+    directory().file(name).setContent(other);
     restart();
     assertThat(log.logEndOffset()).isEqualTo(10);
     assertThat(log.producers().states().entries()).isEmpty();

@@ -172,8 +172,9 @@ class RetentionTest {
     MemoryDisk.Directory directory = (MemoryDisk.Directory) disk.scan().partitions().getFirst();
     log.close();
     for (String name : files(".timeindex")) {
-      byte[] content = directory.file(name).current;
-      directory.file(name).current = java.util.Arrays.copyOf(content, Math.min(content.length, TimeIndex.ENTRY_BYTES));
+      byte[] content = directory.file(name).content();
+      directory.file(name).setContent(java.util.Arrays.copyOf(content,
+          Math.min(content.length, TimeIndex.ENTRY_BYTES)));
     }
     restart();
     assertThat(retain(age(1_000), log.logEndOffset(), NOW + 2_000)).isLessThanOrEqualTo(4);

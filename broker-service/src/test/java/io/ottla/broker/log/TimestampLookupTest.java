@@ -140,24 +140,24 @@ class TimestampLookupTest {
     Random random = new Random(kind);
     appendRandomly(random, 200);
     store.closeCleanly(1);
-    List<byte[]> sound = timeIndexes().stream().map(name -> directory().file(name).current.clone()).toList();
+    List<byte[]> sound = timeIndexes().stream().map(name -> directory().file(name).content().clone()).toList();
     assertThat(sound).anyMatch(content -> content.length > TimeIndex.ENTRY_BYTES);
     for (String name : timeIndexes()) {
-      byte[] content = directory().file(name).current;
+      byte[] content = directory().file(name).content();
       byte[] garbage = new byte[content.length];
       random.nextBytes(garbage);
-      directory().file(name).current = switch (kind) {
+      directory().file(name).setContent(switch (kind) {
         case 0 -> new byte[0];
         case 1 -> garbage;
         case 2 -> new byte[content.length];
         case 3 -> Arrays.copyOf(content, Math.max(0, content.length - 5));
         default -> Arrays.copyOf(content, Math.max(0, content.length - TimeIndex.ENTRY_BYTES));
-      };
+      });
     }
     restart();
 
     verify(random, 300);
-    assertThat(timeIndexes().stream().limit(sound.size() - 1).map(name -> directory().file(name).current).toList())
+    assertThat(timeIndexes().stream().limit(sound.size() - 1).map(name -> directory().file(name).content()).toList())
         .usingElementComparator(Arrays::compare).isEqualTo(sound.subList(0, sound.size() - 1));
   }
 
@@ -175,7 +175,7 @@ class TimestampLookupTest {
     Random random = new Random(9);
     appendRandomly(random, 200);
     for (String name : timeIndexes()) {
-      byte[] content = directory().file(name).current;
+      byte[] content = directory().file(name).content();
       for (int at = 0; at + TimeIndex.ENTRY_BYTES <= content.length; at += TimeIndex.ENTRY_BYTES) {
         content[at + 6] -= (byte) random.nextInt(2);
         content[at + 7] -= (byte) random.nextInt(3);
@@ -193,7 +193,7 @@ class TimestampLookupTest {
     }
     assertThat(timeIndexes()).hasSize(1);
     log.flush();
-    directory().file(timeIndexes().getFirst()).current = new byte[0];
+    directory().file(timeIndexes().getFirst()).setContent(new byte[0]);
     store = new LogStore(disk, CONFIG);
     store.checkpointRecoveryPoints();
     restart();
