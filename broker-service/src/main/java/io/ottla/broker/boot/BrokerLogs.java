@@ -38,7 +38,7 @@ final class BrokerLogs {
     NodeConfig config = node.config();
     HeapLedger heap = node.heap();
     GuardBudget guards = new GuardBudget(heap.account(HeapShare.IDEMPOTENCY_KEYS), config.idempotency().minWindowMs(),
-        node.clock()::millis, () -> time.get().earliestMs());
+        node.clock()::millis, () -> time.get().earliestMs(), () -> time.get().epochMs());
     LogBudget budget = new LogBudget(heap.account(HeapShare.SEGMENTS), node.clock()::millis).withGuards(guards)
         .withProducers(producerBudget()).withSearches(LargeBatchMemory.of(node.memory(), MemoryUse.READ));
     return new LogConfig(config.broker().segmentBytes(), config.broker().indexIntervalBytes(), AppendLimits.DEFAULT)

@@ -139,4 +139,19 @@ public final class LogProducers implements ReplicaLog.Producers {
   public void resetWithStagedProducers(long offset) {
     truncation.resetTo(offset, producers.hasStaged() || guards.hasStaged() ? OnReset.INSTALL : OnReset.DROP);
   }
+
+  @Override
+  public void resetWithoutProducers(long offset, boolean keysLost) {
+    segments.checkUsable();
+    try {
+      truncation.finishReset(); // its recovery needs the files that the next step deletes
+      producers.startTransfer();
+    } catch (StorageFullException e) {
+      throw segments.full(e);
+    } catch (IOException e) {
+      throw segments.failed("cannot prepare the reset to offset " + offset, e);
+    }
+    guards.stageGap(keysLost);
+    truncation.resetTo(offset, OnReset.INSTALL);
+  }
 }

@@ -7,6 +7,7 @@ import io.ottla.broker.log.guard.GuardTracker;
 import io.ottla.broker.log.port.PartitionDirectory;
 import io.ottla.broker.log.port.RecoveryPoint;
 import io.ottla.broker.log.producer.IncomingProducers;
+import io.ottla.broker.log.producer.ProducerFiles;
 import io.ottla.broker.log.producer.ProducerTracker;
 import io.ottla.broker.log.segment.BatchWalk;
 import io.ottla.broker.log.segment.LogView;
@@ -326,7 +327,9 @@ final class LogRecovery {
       directory.flush();
     }
     if (keep < 0) {
-      segments.add(LogReset.finish(directory, logStart, false));
+      // The request markers stay, because the bucket may still have the records below the log start offset.
+      ProducerFiles.deleteAll(directory);
+      segments.add(LogReset.finish(directory, logStart, true));
     } else {
       segments.get(keep).recovered(position, endOffset);
       if (bytesTruncated > 0) {

@@ -105,6 +105,14 @@ public interface ReplicaLog {
      */
     void resetWithStagedProducers(long offset);
 
+    /**
+     * Like {@link Truncation#resetTo}, for a log whose earlier records remain readable in the bucket. In the same
+     * atomic step, the log records that it lacks their idempotency keys, so its window starts now.
+     *
+     * @param keysLost whether the log also rejects the requests that may be retries; see {@link #hasLostKeys}
+     */
+    void resetWithoutProducers(long offset, boolean keysLost);
+
     /** Returns whether this tiered log may have lost idempotency keys of the records below its start offset. */
     default boolean hasLostKeys() {
       return false;

@@ -96,6 +96,7 @@ public final class GuardedPartition {
     if (known != null) {
       return known;
     }
+    replica.log().guards().requireNotLost(guard); // the original of a retry would fail the condition
     int partitions = partitionCount(services.metadata().get());
     if (guard instanceof WriteGuard.Key key && key.partitionCount() > 0 && key.partitionCount() < partitions
         && !options.continuation()) {
@@ -135,6 +136,7 @@ public final class GuardedPartition {
           : verdict(match, guard, null);
       if (known == null) {
         requireFence(leader, options);
+        replica.log().guards().requireNotLost(guard);
       }
       return attempt.await(known == null ? new Verdict(NOT_FOUND, 0) : known, leader);
     });

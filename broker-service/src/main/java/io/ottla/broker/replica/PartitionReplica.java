@@ -143,7 +143,13 @@ public final class PartitionReplica {
     }
     if (context.log().logEndOffset() < remote.endOffset()
         || (view.remoteVerified() && roles.contradicts(context.log(), remote))) {
-      context.log().truncation().resetTo(remote.endOffset());
+      if (remote.isEmpty()) {
+        context.log().truncation().resetTo(remote.endOffset());
+      } else {
+        // Idempotency keys are scoped to the topic id, and a restored topic has a new id.
+        boolean restored = context.log().logEndOffset() == 0 && !view.recovering();
+        context.log().producers().resetWithoutProducers(remote.endOffset(), !restored);
+      }
       context.highWatermark().limitTo(remote.endOffset());
     }
     context.highWatermark()

@@ -10,71 +10,16 @@ import io.ottla.broker.log.guard.GuardLimits;
 import io.ottla.broker.log.guard.GuardMatch;
 import io.ottla.common.error.ErrorCode;
 import io.ottla.common.error.OttlaException;
-import io.ottla.common.record.AppendLimits;
-import io.ottla.common.record.BatchBuilder;
-import io.ottla.common.record.RecordBatch;
-import io.ottla.common.record.RecordBatches;
 import io.ottla.common.record.WriteGuard;
 import java.io.IOException;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Random;
 import java.util.UUID;
 import java.util.function.BiConsumer;
-import java.util.stream.LongStream;
 import org.junit.jupiter.api.Test;
 
 /** The deduplication state across restarts, power failures, corruption and a full disk. */
-class GuardRecoveryTest {
-  private static final String FILE = "request-markers";
-  private static final LogConfig SMALL = new LogConfig(900, 200, AppendLimits.DEFAULT);
-
-  private final MemoryDisk disk = new MemoryDisk();
-  private int keys;
-
-  private PartitionLog open(LogConfig config) {
-    LogStore store = new LogStore(disk, config);
-    store.start();
-    PartitionLog log = store.log(Batches.ID).orElseGet(() -> store.create(Batches.METADATA));
-    log.updateConfig(config);
-    log.startEpoch(log.latestEpoch() + 1);
-    return log;
-  }
-
-  private static void append(PartitionLog log, WriteGuard guard) {
-    BatchBuilder batch = new BatchBuilder(0);
-    batch.guard(guard);
-    batch.add(Batches.NOW, null, new byte[1], List.of());
-    log.appender().appendAsLeader(batch.build(), log.latestEpoch(), Batches.NOW);
-  }
-
-  private void appendKeys(PartitionLog log, int count) {
-    for (int i = 0; i < count; i++) {
-      append(log, new WriteGuard.Key(new UUID(0, keys++), Batches.NOW, 0, 0, 0, 1, false));
-    }
-  }
-
-  private static List<GuardEntry> inState(PartitionLog log) {
-    List<GuardEntry> entries = new ArrayList<>();
-    log.guards().forEach(0, entries::add);
-    return entries;
-  }
-
-  private static List<GuardEntry> inLog(PartitionLog log) {
-    List<GuardEntry> entries = new ArrayList<>();
-    for (long offset = log.logStartOffset(); offset < log.logEndOffset();) {
-      for (RecordBatch batch : RecordBatches
-          .verified(log.reader().verified(log.reader().read(offset, 1 << 20, Long.MAX_VALUE)))) {
-        WriteGuard guard = batch.guard();
-        if (guard != null) {
-          entries.add(new GuardEntry(guard, batch.baseOffset(), batch.count()));
-        }
-        offset = batch.nextOffset();
-      }
-    }
-    return entries;
-  }
-
+class GuardRecoveryTest extends GuardedLogs {
   @Test
   void theStateMatchesTheLogAfterAPowerFailureAtAnyStep() {
     Random random = new Random(1);
@@ -85,31 +30,6 @@ class GuardRecoveryTest {
         for (int i = 0; i < 60; i++) {
           assertThat(inState(log).equals(inLog(log))).as("life %d, step %d", life, i).isTrue();
           change(log, random);
-        }
-      } catch (MemoryDisk.PowerCut e) {
-        disk.losePower(random);
-      }
-    }
-  }
-
-  @Test
-  void aTieredLogKeepsTheKeysOfItsDeletedSegmentsAfterAPowerFailureAtAnyStep() {
-    Random random = new Random(1);
-    int epoch = 0;
-    for (int life = 0; life < 100; life++) {
-      disk.planPowerCut(random.nextInt(150));
-      try {
-        PartitionLog log = open(SMALL.tiered(0, -1));
-        assertThat(log.guards().hasLostKeys()).as("life %d", life).isFalse();
-        assertThat(inState(log)).extracting(GuardEntry::baseOffset)
-            .isEqualTo(LongStream.range(0, log.logEndOffset()).boxed().toList());
-        for (int i = 0; i < 100; i++) {
-          epoch += 1_000; // a truncation can leave the log without an epoch
-          log.startEpoch(epoch);
-          appendKeys(log, 3);
-          long end = log.logEndOffset();
-          log.deletion().raiseLogStart(end - random.nextInt(3), end);
-          log.truncation().truncateTo(Math.max(log.logStartOffset(), end - 1));
         }
       } catch (MemoryDisk.PowerCut e) {
         disk.losePower(random);
@@ -256,12 +176,6 @@ class GuardRecoveryTest {
         .hasMessageContaining("has evicted producer sessions");
   }
 
-  private static LogConfig withTinyBudget(long nowMs) {
-    return LogConfig.DEFAULT.withGuardLimits(new GuardLimits(86_400_000, 10, false))
-        .within(
-            LogBudget.UNLIMITED.withGuards(new GuardBudget(HeapAccount.fixed(5_000), 60_000, () -> 0, () -> nowMs)));
-  }
-
   @Test
   void recoveryKeepsTheKeysOfTheMinimumWindowAndRemembersEarlierEvictions() {
     LogConfig young = withTinyBudget(Batches.NOW + 59_999);
@@ -323,16 +237,26 @@ class GuardRecoveryTest {
   }
 
   @Test
-  void aTieredLogWithACorruptFileRejectsTheRetryOfAnUploadedRecordAlsoAfterAnotherRestart() {
-    LogConfig tiered = withTinyBudget(Batches.NOW).tiered(0, -1);
-    PartitionLog log = open(tiered);
-    appendKeys(log, 3);
-    WriteGuard retry = inState(log).getFirst().guard();
-    log.deletion().raiseLogStart(3, 3);
+  void aDeletedFileIsRebuiltFromTheLog() {
+    PartitionLog log = open(SMALL);
+    appendKeys(log, 30);
     log.close();
-    disk.rot(Batches.ID, FILE, 3);
-    open(tiered).close();
+    disk.remove(Batches.ID, FILE);
 
-    assertThatThrownBy(() -> open(tiered).guards().admit(retry)).hasMessageContaining("corrupt file");
+    PartitionLog recovered = open(SMALL.tiered(0, -1));
+    assertThat(inState(recovered)).hasSize(30);
+    assertThat(recovered.guards().hasLostKeys()).isFalse();
+  }
+
+  @Test
+  void theDeletionOfAFileFromAnEarlierReleaseIsDetectedAfterOneStartup() {
+    PartitionLog log = open(SMALL);
+    appendKeys(log, 3);
+    log.close();
+    disk.remove(Batches.ID, "markers-required");
+    open(SMALL).close();
+    disk.remove(Batches.ID, FILE);
+
+    assertThat(inState(open(SMALL))).hasSize(3);
   }
 }

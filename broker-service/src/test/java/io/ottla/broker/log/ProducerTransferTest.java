@@ -178,7 +178,8 @@ class ProducerTransferTest {
   void aNewReplicaAdmitsNoSessionThatItsLeaderMayHaveEvicted() {
     ProducerCursor cursor = ProducerCursor.first(10);
     cursor = log.producers().stageProducers(cursor, leader.producers().page(cursor, 0, PAGE_BYTES));
-    log.producers().stageProducers(cursor, new SessionPage(List.of(), Long.MAX_VALUE, Batches.NOW, 0).encode());
+    log.producers().stageProducers(cursor,
+        new SessionPage(List.of(), Long.MAX_VALUE, Batches.NOW, 0, false).encode());
     log.producers().resetWithStagedProducers(10);
     losePower(1);
 
@@ -538,9 +539,10 @@ class ProducerTransferTest {
     GuardEntry active = new GuardEntry(new WriteGuard.Session(new UUID(0, 2), Batches.NOW + 1, 0, 0), 4, 2);
     ProducerCursor cursor = ProducerCursor.first(10);
     cursor = log.producers().stageProducers(cursor, leader.producers().page(cursor, 0, PAGE_BYTES));
-    cursor = log.producers().stageProducers(cursor, new SessionPage(List.of(outdated), 2, 0, 0).encode());
+    cursor = log.producers().stageProducers(cursor, new SessionPage(List.of(outdated), 2, 0, 0, false).encode());
     // The request with sequence 1, at offset 2, is in no page.
-    log.producers().stageProducers(cursor, new SessionPage(List.of(active), Long.MAX_VALUE, Batches.NOW, 0).encode());
+    log.producers().stageProducers(cursor,
+        new SessionPage(List.of(active), Long.MAX_VALUE, Batches.NOW, 0, false).encode());
     log.producers().resetWithStagedProducers(10);
 
     for (int restarts = 0; restarts < 2; restarts++) {

@@ -90,6 +90,16 @@ class GuardedPartitionTest {
   }
 
   @Test
+  void aLeaderThatHasLostKeysReportsNeitherAnUnknownKeyNorAFailedCondition() {
+    cluster.leader().log.producers().resetWithoutProducers(0, true);
+    cluster.elect(1);
+    cluster.replicate();
+
+    assertThat(code(cluster.leader().guarded.lookUp(key(1, 7, 2), ANY, 1_000))).isEqualTo(ErrorCode.OVERLOADED);
+    assertThat(code(send(key(1, 7, 0), expecting(9), "a=1"))).isEqualTo(ErrorCode.OVERLOADED);
+  }
+
+  @Test
   void aDuplicateThatTimesOutReportsThatTheKeyIsInUse() {
     var original = send(key(1, 7, 2), ANY, "a=1");
     var duplicate = send(key(1, 7, 2), ANY, "a=1");

@@ -287,6 +287,11 @@ class FakeReplicaLog
   }
 
   @Override
+  public void resetWithoutProducers(long offset, boolean keysLost) {
+    resetTo(offset);
+  }
+
+  @Override
   public void resetTo(long offset) {
     entries.clear();
     producers = ProducerStates.EMPTY;

@@ -9,8 +9,10 @@ import io.ottla.broker.lifecycle.ControllerCalls;
 import io.ottla.broker.lifecycle.DirectoryState;
 import io.ottla.broker.lifecycle.Registrar;
 import io.ottla.broker.lifecycle.Registrar.StartedDirectory;
+import io.ottla.broker.log.LogBudget;
 import io.ottla.broker.log.LogConfig;
 import io.ottla.broker.log.LogStore;
+import io.ottla.broker.log.guard.GuardBudget;
 import io.ottla.broker.log.RecoveryReport;
 import io.ottla.broker.log.port.LogDirectory;
 import io.ottla.broker.partition.GroupCommit;
@@ -145,13 +147,16 @@ final class TestHost implements AutoCloseable {
 
   private TestHost(NodeConfig config, long brokerEpoch, LeaderFetchCalls leaders, EventLoop loop,
       List<? extends LogDirectory> directories, @Nullable MonotonicClock stepped) throws InterruptedException {
+    LogConfig logConfig = stepped == null ? LOGS
+        : LOGS.within(LogBudget.UNLIMITED.withGuards(new GuardBudget(HeapAccount.unlimited(),
+            config.idempotency().minWindowMs(), stepped::millis, System::currentTimeMillis)));
     List<StartedDirectory> evidence = new ArrayList<>();
     for (LogDirectory files : directories) {
       AtomicLong aheadMs = dirs.isEmpty() ? firstDirectoryAheadMs : new AtomicLong();
       MonotonicClock system = MonotonicClock.system();
       DirectoryIo io = new DirectoryIo("dir" + dirs.size(), () -> system.millis() + aheadMs.get());
       LogDirectory directory = new IsolatedLogDirectory(files, io);
-      LogStore logs = new LogStore(directory, LOGS);
+      LogStore logs = new LogStore(directory, logConfig);
       LogStore.StartReport report = logs.start();
       DirectoryState manifest = new DirectoryState(directory);
       List<TopicIdPartition> found = report.recoveries().stream().map(RecoveryReport::id).toList();
@@ -168,8 +173,8 @@ final class TestHost implements AutoCloseable {
     ControllerCalls controllers = new AbsentControllers(brokerEpoch, registeredTopics, adminResponses);
     new Registrar(config, controllers, session, new UUID(3, brokerEpoch)).register(evidence, MetadataLog.CLUSTER);
     fetchers = stepped == null ? null : steppedFetchers();
-    manager = new ReplicaManager(new ReplicaManager.Parts(dirs, LOGS, config.broker(), session, controllers, leaders,
-        clock, new SecureRandomSource(), failures::add, MemoryBudget.unlimited(), PartitionObserver.NONE, loop,
+    manager = new ReplicaManager(new ReplicaManager.Parts(dirs, logConfig, config.broker(), session, controllers,
+        leaders, clock, new SecureRandomSource(), failures::add, MemoryBudget.unlimited(), PartitionObserver.NONE, loop,
         (_, _, _, _) -> new CompletableFuture<>(), config.cleaner(), HeapAccount.unlimited(), RetentionHolds.NONE,
         manifest -> this.remote.open(manifest)),
         fetchers == null ? null : steppedWorkers(fetchers));

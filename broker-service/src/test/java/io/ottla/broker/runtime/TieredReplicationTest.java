@@ -6,20 +6,16 @@ import static org.awaitility.Awaitility.await;
 
 import io.ottla.broker.log.PartitionLog;
 import io.ottla.broker.log.TransactionalLogs;
-import io.ottla.broker.log.guard.GuardMatch;
 import io.ottla.broker.partition.AppendOutcome;
 import io.ottla.broker.partition.DirectPartition;
 import io.ottla.broker.partition.FetchAttempt;
 import io.ottla.broker.partition.FetchPosition;
-import io.ottla.broker.partition.GuardOptions;
-import io.ottla.broker.partition.GuardedOutcome;
 import io.ottla.broker.partition.Isolation;
 import io.ottla.broker.partition.LocalReplica;
 import io.ottla.broker.partition.ReplicaChoice;
 import io.ottla.broker.partition.ReplicaSelector;
 import io.ottla.common.error.ErrorCode;
 import io.ottla.common.error.OttlaException;
-import io.ottla.common.id.TopicIdPartition;
 import io.ottla.common.metadata.ConfigResource;
 import io.ottla.common.metadata.MetadataRecord.ConfigRecord;
 import io.ottla.common.metadata.MetadataRecord.PartitionChange;
@@ -28,9 +24,7 @@ import io.ottla.common.metadata.remote.RemoteLog;
 import io.ottla.common.metadata.remote.RemoteTopic;
 import io.ottla.common.metadata.settings.RemoteConfigs;
 import io.ottla.common.metadata.settings.TopicConfigs;
-import io.ottla.common.record.BatchBuilder;
 import io.ottla.common.record.TransactionMarker;
-import io.ottla.common.record.WriteGuard;
 import io.ottla.common.wire.admin.CommitRemoteLogsRequest;
 import io.ottla.common.wire.admin.CommitRemoteLogsResponse.Result;
 import io.ottla.common.wire.admin.CommitRemoteLogsResponse;
@@ -43,81 +37,10 @@ import java.util.Set;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.IntStream;
-import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
-/** The replicas of a tiered partition. The tests commit its remote log themselves, so there is no bucket. */
-class TieredReplicationTest extends SteppedBrokers {
-  private static final int RECORDS = 20;
-  private static final int SETTLE_MS = 20 * STEP_MS;
-
-  private final long startMs = System.currentTimeMillis();
-  private TopicIdPartition id = new TopicIdPartition(new UUID(0, 1), 0);
-
-  /** Creates a topic on brokers 1 and 2 whose committed records have expired locally and have idempotency keys. */
-  @BeforeEach
-  void createTopic() {
-    id = new TopicIdPartition(log.create("orders", 1, 1, 2), 0);
-    set(ConfigResource.topic("orders"), RemoteConfigs.LOCAL_RETENTION_MS, 1);
-    set(ConfigResource.topic("orders"), TopicConfigs.MIN_INSYNC_REPLICAS, 1);
-    IntStream.range(0, RECORDS).forEach(this::write);
-    run(SETTLE_MS);
-  }
-
-  private void enableTiering() {
-    log.add(new RemoteRecord.Topic(id.topicId(), RemoteTopic.Kind.TIERED, log.end(), log.end(), List.of()));
-    publish();
-  }
-
-  private void upload(long start, long end) {
-    if (log.image().remote().tiered(id) == null) {
-      enableTiering();
-    }
-    commit(new RemoteLog(remote().generation(), "manifest", start, end, local(leader()).epochOf(end - 1), 1));
-  }
-
-  private void commit(RemoteLog committed) {
-    log.add(new RemoteRecord.Log(id.topicId(), 0, committed));
-    publish();
-  }
-
-  private RemoteLog remote() {
-    return Objects.requireNonNull(log.image().remote().tiered(id));
-  }
-
-  private int leader() {
-    return state(id.topicId(), 0).leader();
-  }
-
-  private LocalReplica replica(int broker) {
-    return replica(broker, id.topicId(), 0);
-  }
-
-  private PartitionLog local(int broker) {
-    return replica(broker).log();
-  }
-
-  private void retain(int broker) {
-    broker(broker).manager.maintenance().runOnce();
-  }
-
-  private WriteGuard.Key key(int number) {
-    return new WriteGuard.Key(new UUID(5, number), startMs, 1, number, 0, 1, false);
-  }
-
-  private CompletableFuture<GuardedOutcome> write(int number) {
-    BatchBuilder batch = new BatchBuilder(0);
-    batch.guard(key(number));
-    batch.add(startMs - 3_600_000, null, new byte[100], List.of());
-    return broker(leader()).manager.appendGuarded(id, batch.build(),
-        new GuardOptions(GuardOptions.ANY_OFFSET, false, 1),
-        60_000);
-  }
-
-  private boolean knowsKey(int broker, int number) {
-    return local(broker).guards().match(key(number), 1) instanceof GuardMatch.Duplicate;
-  }
-
+/** The replicas of a tiered partition. */
+class TieredReplicationTest extends TieredBrokers {
   private CompletableFuture<Long> deleteRecords(long offset) {
     return Objects.requireNonNull(broker(leader()).manager.direct(id)).deleteRecords(offset, 60_000);
   }
@@ -189,23 +112,6 @@ class TieredReplicationTest extends SteppedBrokers {
   }
 
   @Test
-  void aNewReplicaCopiesOnlyTheTailAndRecognizesTheRetriesOfUploadedRecords() {
-    upload(0, 15);
-    addReplica(id.topicId(), 3);
-    assertThat(progress(1).bytes()).isEqualTo(local(1).sizeInBytes() / 4);
-    run(SETTLE_MS);
-    assertThat(local(3).logStartOffset()).isEqualTo(15);
-    assertThat(replica(3).logStart()).isZero();
-
-    changeIsr(id.topicId(), 3, 3);
-    CompletableFuture<GuardedOutcome> retry = write(2);
-    run(SETTLE_MS);
-    assertThat(((GuardedOutcome.WithWindow) retry.join()).outcome()).isInstanceOfSatisfying(GuardedOutcome.Known.class,
-        known -> assertThat(known.runs().getFirst().baseOffset()).isEqualTo(2));
-    assertThat(local(3).logEndOffset()).isEqualTo(RECORDS);
-  }
-
-  @Test
   void aNewReplicaHidesATransactionThatSpansTheRemoteEndAndWasAborted() {
     PartitionLog source = local(1);
     source.appender().appendAsLeader(TransactionalLogs.batch(7, 0, 0, "a=1"), 0, startMs);
@@ -220,45 +126,6 @@ class TieredReplicationTest extends SteppedBrokers {
     assertThat(local(3).logStartOffset()).isEqualTo(RECORDS + 1);
     assertThat(local(3).lastStableOffset(replica(3).highWatermark())).isEqualTo(RECORDS + 3);
     assertThat(TransactionalLogs.readCommitted(local(3), RECORDS + 1, RECORDS + 3, 1_000)).isEmpty();
-  }
-
-  @Test
-  void keysOutliveLocalRetentionAndARestartButNotTheirRecords() throws Exception {
-    upload(0, RECORDS);
-    retain(2);
-    stop(2);
-    changeIsr(id.topicId(), 1, 1);
-    restart(2);
-    assertThat(local(2).logStartOffset()).isEqualTo(RECORDS);
-    assertThat(knowsKey(2, 0)).isTrue();
-
-    commit(remote().startingAt(5));
-    retain(2);
-    assertThat(knowsKey(2, 4)).isFalse();
-    assertThat(knowsKey(2, 5)).isTrue();
-
-    log.add(new RemoteRecord.Disable(id.topicId()));
-    publish();
-    assertThat(knowsKey(2, 5)).isFalse();
-    assertThat(replica(2).logStart()).isEqualTo(RECORDS);
-  }
-
-  @Test
-  void aFollowerWithACorruptKeyFileCopiesTheKeysAgainEvenAfterAnotherRestart() throws Exception {
-    upload(0, RECORDS);
-    retain(2);
-    changeIsr(id.topicId(), 1, 1);
-    stop(2);
-    Objects.requireNonNull(disks.get(2)).rot(id, "request-markers", 3);
-    restart(2);
-    stop(2);
-    restart(2);
-    assertThat(knowsKey(2, 0)).isFalse();
-    assertThat(local(2).guards().windowMs(System.currentTimeMillis())).isLessThan(Duration.ofHours(1).toMillis());
-
-    run(SETTLE_MS);
-    assertThat(knowsKey(2, 0)).isTrue();
-    assertThat(local(2).guards().hasLostKeys()).isFalse();
   }
 
   /** KAFKA-15241: the new leader has the remote end offset, but its record before that offset is from another epoch. */

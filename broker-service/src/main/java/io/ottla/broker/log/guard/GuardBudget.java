@@ -26,6 +26,7 @@ public final class GuardBudget {
   private final long minWindowMs;
   private final LongSupplier monotonicMs;
   private final LongSupplier earliestMs;
+  private final LongSupplier latestMs;
   private final Set<GuardState> holders = ConcurrentHashMap.newKeySet();
   private final AtomicLong sessionBytes = new AtomicLong();
   private final LongAdder evictions = new LongAdder();
@@ -37,12 +38,20 @@ public final class GuardBudget {
   /**
    * @param minWindowMs how long the budget does not evict a key ({@code idempotency.min.window.ms})
    * @param earliestMs returns the lower bound of the current time, in milliseconds since the epoch
+   * @param latestMs returns the upper bound of the current time
    */
-  public GuardBudget(HeapAccount account, long minWindowMs, LongSupplier monotonicMs, LongSupplier earliestMs) {
+  public GuardBudget(HeapAccount account, long minWindowMs, LongSupplier monotonicMs, LongSupplier earliestMs,
+      LongSupplier latestMs) {
     this.account = account;
     this.minWindowMs = minWindowMs;
     this.monotonicMs = monotonicMs;
     this.earliestMs = earliestMs;
+    this.latestMs = latestMs;
+  }
+
+  /** Creates a budget with a reliable wall clock. */
+  public GuardBudget(HeapAccount account, long minWindowMs, LongSupplier monotonicMs, LongSupplier wallMs) {
+    this(account, minWindowMs, monotonicMs, wallMs, wallMs);
   }
 
   /** Creates a budget without a minimum window. */
@@ -79,6 +88,10 @@ public final class GuardBudget {
 
   long earliestMs() {
     return earliestMs.getAsLong();
+  }
+
+  long latestMs() {
+    return latestMs.getAsLong();
   }
 
   void evicted(int count) {

@@ -25,6 +25,8 @@ public final class GuardFile {
   private static final String TEMPORARY = NAME + ".new";
   /** The sessions that a follower is copying. The file is discarded with the other files that have this suffix. */
   private static final String INCOMING = NAME + ".incoming";
+  /** An empty file that distinguishes a log whose file was deleted from a log that has never had a guarded batch. */
+  private static final String REQUIRED = "markers-required";
   private static final int CHECKSUM_AT = SLOT_BYTES - Integer.BYTES;
   private static final int CHUNK_BYTES = 256 * SLOT_BYTES;
   private static final byte ENTRY = 1;
@@ -46,19 +48,31 @@ public final class GuardFile {
     this.directory = directory;
   }
 
-  /** Returns whether the file exists, and deletes the remains of an interrupted rewrite. */
+  /**
+   * Returns whether the file exists or should exist, and deletes the remains of an interrupted rewrite. A missing file
+   * loads like an empty one, which is corrupt.
+   */
   boolean find() throws IOException {
     List<String> names = directory.list();
     if (names.contains(TEMPORARY)) {
       directory.delete(TEMPORARY);
     }
-    return names.contains(NAME);
+    return names.contains(NAME) || names.contains(REQUIRED);
+  }
+
+  /**
+   * Records that the file must exist, which it already does durably. This needs no flush, because recovery repeats it.
+   */
+  void require() throws IOException {
+    directory.open(REQUIRED).close();
   }
 
   /** Deletes the file if it exists. The caller must flush the directory. */
   public static void delete(PartitionDirectory directory) throws IOException {
-    if (directory.list().contains(NAME)) {
-      directory.delete(NAME);
+    for (String name : directory.list()) {
+      if (name.equals(NAME) || name.equals(REQUIRED)) {
+        directory.delete(name);
+      }
     }
   }
 
@@ -121,7 +135,7 @@ public final class GuardFile {
           mark = new Mark(chunk.getLong(), chunk.getInt());
           markEnd = slots * SLOT_BYTES;
           GuardState.Bounds bounds = readBounds(chunk);
-          state.restoreBounds(bounds);
+          state.restoreBounds(bounds, mark.offset());
           if (mark.epochBefore() == -1) { // the mark of an empty log, which ends the copied sessions
             state.dropSessionsUpTo(bounds.evictedSessionMs());
           }

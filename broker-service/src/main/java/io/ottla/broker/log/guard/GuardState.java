@@ -19,7 +19,6 @@ public final class GuardState {
 
   /** The minimum time for which a key stays in memory. It exceeds the time for which a broker retries a batch. */
   static final long RETRY_MS = 15 * 60_000L;
-  private static final long NEVER = Long.MIN_VALUE;
   private static final int MAX_ONE_TIME_KEYS = 100_000;
   /** Under memory pressure, the one-time keys beyond this number are evicted first. */
   private static final int RESERVED_ONE_TIME_KEYS = 1_000;
@@ -38,10 +37,7 @@ public final class GuardState {
   private long evictedSessionMs;
   /** The latest receipt time of a key that was removed, except by a truncation, or 0. */
   private long forgottenKeyMs;
-  /** When recovery found that the keys of records below the local log may be missing, or {@link #NEVER}. */
-  private long keysLostAtMs = NEVER;
-  /** While keys are lost, a session whose last known request is below this offset may have had later requests. */
-  private long lostBelowOffset;
+  private @Nullable KeyLoss loss;
   private long sessionBytes;
   private volatile long highWatermark;
   private volatile long bytes;
@@ -103,19 +99,20 @@ public final class GuardState {
    *     session has too many uncommitted requests
    */
   public void admit(WriteGuard guard) {
+    requireNotLost(guard);
     budget.enforce();
     String reason = rejection(guard);
     if (reason != null) {
-      budget.rejected();
-      throw ErrorCode.OVERLOADED.exception(reason);
+      throw reject(reason);
     }
   }
 
+  private OttlaException reject(String reason) {
+    budget.rejected();
+    return ErrorCode.OVERLOADED.exception(reason);
+  }
+
   private synchronized @Nullable String rejection(WriteGuard guard) {
-    if (mayRepeatLostRequest(guard)) {
-      return "The leader has lost idempotency keys and producer sessions to a corrupt file, so it cannot tell this "
-          + "request from a retry. Retry the request later, or transfer the leadership to another replica.";
-    }
     if (guard instanceof WriteGuard.Key key) {
       KeyTable keys = tables == null ? null : tables.of(key);
       return (keys != null && keys.contains(key.digest()))
@@ -138,20 +135,23 @@ public final class GuardState {
             + "epoch, or increase the brokers' heap.";
   }
 
-  /** After the minimum window, {@link #windowMs} reports the loss of keys to the clients, as it does an eviction. */
-  private boolean mayRepeatLostRequest(WriteGuard guard) {
-    if (!hasLostKeys()) {
-      return false;
+  /**
+   * Checks that a request that {@link #match} has found to be new cannot be the retry of a lost request.
+   *
+   * @throws OttlaException OVERLOADED otherwise
+   */
+  public synchronized void requireNotLost(WriteGuard guard) {
+    if (loss != null
+        && loss.mayHide(guard, tables == null ? -1 : tables.sessions().lastOffset(guard.digest()), budget)) {
+      throw reject("The leader has lost idempotency keys and producer sessions to a missing or corrupt file or to an "
+          + "unclean election, so it cannot tell this request from a retry. Retry the request later, or transfer the "
+          + "leadership to a replica that has them.");
     }
-    long ageMs = budget.earliestMs() - keysLostAtMs;
-    return guard instanceof WriteGuard.Key ? ageMs < budget.minWindowMs()
-        : ageMs < SessionTable.IDLE_MS
-            && (tables == null || tables.sessions().lastOffset(guard.digest()) < lostBelowOffset);
   }
 
   /** Returns the latest time of a request whose session was evicted or may be lost, or 0. */
   synchronized long newestMissingSessionMs() {
-    return Math.max(evictedSessionMs, keysLostAtMs);
+    return Math.max(evictedSessionMs, loss == null ? 0 : loss.atMs());
   }
 
   /** Returns the window that currently holds: the state has every key that was received less than this long ago. */
@@ -162,17 +162,21 @@ public final class GuardState {
 
   /** Returns the latest receipt time of a key that was removed or may be lost, or 0. */
   synchronized long newestMissingKeyMs() {
-    return Math.max(forgottenKeyMs, keysLostAtMs);
+    return Math.max(forgottenKeyMs, loss == null ? 0 : loss.atMs());
   }
 
   /** Records that a tiered log may lack any key below its start offset, until all such keys would have expired. */
   synchronized void markKeysLost(long logStartOffset) {
-    lostBelowOffset = logStartOffset;
-    keysLostAtMs = budget.earliestMs();
+    loss = KeyLoss.now(logStartOffset, budget);
   }
 
   public synchronized boolean hasLostKeys() {
-    return keysLostAtMs != NEVER;
+    return loss != null;
+  }
+
+  /** See {@link KeyLoss#isRecent}. */
+  synchronized boolean hasRecentlyLostKeys() {
+    return loss != null && loss.isRecent(budget);
   }
 
   /** Adds the batch at the end of the log, and evicts the entries that exceed a limit. Never fails and never waits. */
@@ -318,8 +322,8 @@ public final class GuardState {
       budget.evicted(applyLimits(tables));
     }
     removeExpired(nowMs);
-    if (hasLostKeys() && nowMs - keysLostAtMs > Math.max(SessionTable.IDLE_MS, limits.windowMs())) {
-      keysLostAtMs = NEVER;
+    if (loss != null && nowMs - loss.atMs() > Math.max(SessionTable.IDLE_MS, limits.windowMs())) {
+      loss = null;
     }
   }
 
@@ -343,7 +347,7 @@ public final class GuardState {
 
   /** Like {@link #startAt}, for a log that is not tiered and can therefore rebuild all its keys from its records. */
   synchronized void keepOnlyLocalKeys(long logStartOffset) {
-    keysLostAtMs = NEVER;
+    loss = null;
     startAt(logStartOffset);
   }
 
@@ -363,7 +367,7 @@ public final class GuardState {
   /** Removes all entries and returns their memory to the budget. */
   synchronized void clear() {
     highWatermark = 0;
-    keysLostAtMs = NEVER;
+    loss = null;
     evictedSessionOffset = -1;
     window.truncate(0);
     tables = null;
@@ -410,11 +414,11 @@ public final class GuardState {
   /**
    * Repeats the evictions up to a mark. Its limits do not apply to later batches, because they may have been raised.
    */
-  synchronized void restoreBounds(Bounds bounds) {
+  synchronized void restoreBounds(Bounds bounds, long markOffset) {
     highWatermark = bounds.highWatermark();
     forgottenKeyMs = Math.max(forgottenKeyMs, bounds.forgottenKeyMs());
     evictedSessionMs = Math.max(evictedSessionMs, bounds.evictedSessionMs());
-    keysLostAtMs = bounds.keysLost() ? budget.earliestMs() : NEVER;
+    loss = bounds.keysLost() ? KeyLoss.now(markOffset, budget) : null;
     configure(bounds.limits());
     removeExpired(bounds.expiredAtMs());
     limits = GuardLimits.NONE;

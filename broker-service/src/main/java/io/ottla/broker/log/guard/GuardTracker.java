@@ -20,7 +20,7 @@ import org.slf4j.LoggerFactory;
  * Maintains a log's {@link GuardState} and its {@link GuardFile} across appends, truncations, resets and restarts. Only
  * the log's appending thread may call it. Two invariants keep recovery short:
  * <ul>
- * <li>The file is durable before the log's first guarded batch is written, so a log without the file needs no scan.
+ * <li>The file is durable before the log's first guarded batch is written, so a log that never had it needs no scan.
  * <li>If the log ends before the file's last mark, the file is rewritten before the next append. The file and the log
  * therefore always describe the same history, and either may be the longer one.
  * </ul>
@@ -39,13 +39,17 @@ public final class GuardTracker {
 
   private final PartitionDirectory directory;
   private final LeaderEpochCache epochs;
+  private final GuardBudget budget;
   private final GuardState state;
   private GuardFile file;
   /** The sessions that a follower has copied from its leader for the next reset. */
   private GuardFile staged;
   private long stagedEvictionMs;
   private long stagedForgottenKeyMs;
+  private boolean stagedKeysLost;
   private boolean hasFile;
+  /** Whether recovery would detect the deletion of the file. */
+  private boolean fileRequired;
   /** Unlike the other fields, it may be set concurrently with appends. */
   private volatile boolean tiered;
   /** Whether the file describes batches that the log has lost. */
@@ -58,6 +62,7 @@ public final class GuardTracker {
   public GuardTracker(PartitionDirectory directory, LeaderEpochCache epochs, GuardBudget budget) {
     this.directory = directory;
     this.epochs = epochs;
+    this.budget = budget;
     this.state = new GuardState(budget, directory.metadata().replicaIncarnation().getLeastSignificantBits());
     this.file = new GuardFile(directory);
     this.staged = new GuardFile(directory);
@@ -88,6 +93,7 @@ public final class GuardTracker {
     }
     try {
       restore(view, isTiered || limits.equals(GuardLimits.NONE));
+      requireFile();
     } catch (IOException | RuntimeException e) {
       state.clear(); // The log does not open, so nothing else would return the memory to the budget.
       throw e;
@@ -102,8 +108,8 @@ public final class GuardTracker {
       markedOffset = mark.offset();
       stale = markedOffset > end || !file.isAppendable();
     } else {
-      LOG.warn("event=request_markers_rebuilt partition={} reason=\"the file {} is corrupt or belongs to another log\"",
-          directory.metadata().id(), GuardFile.NAME);
+      LOG.warn("event=request_markers_rebuilt partition={} reason=\"the file {} is missing, is corrupt or "
+          + "belongs to another log\"", directory.metadata().id(), GuardFile.NAME);
       stale = true;
     }
     state.truncate(Math.min(markedOffset, end));
@@ -148,6 +154,19 @@ public final class GuardTracker {
     if (stale || (!hasFile && anyGuarded(batches))) {
       save(logEndOffset, false);
     }
+    requireFile();
+  }
+
+  /** A full disk only defers this step to the next append or deletion. */
+  private void requireFile() throws IOException {
+    if (hasFile && !fileRequired) {
+      try {
+        file.require();
+        fileRequired = true;
+      } catch (StorageFullException e) {
+        deferred(e);
+      }
+    }
   }
 
   private static boolean anyGuarded(ByteBuffer batches) {
@@ -190,6 +209,7 @@ public final class GuardTracker {
   public void reset() {
     state.clear();
     hasFile = false;
+    fileRequired = false;
     stale = false;
     markedOffset = 0;
   }
@@ -197,7 +217,8 @@ public final class GuardTracker {
   /** Returns whether the log has entries that outlive their records, or knows that sessions or keys were removed. */
   public boolean outlivesRecords() {
     GuardState.Bounds bounds = state.bounds();
-    return hasFile && (hasLastingEntries() || bounds.evictedSessionMs() > 0 || bounds.forgottenKeyMs() > 0);
+    return hasFile
+        && (hasLastingEntries() || bounds.evictedSessionMs() > 0 || bounds.forgottenKeyMs() > 0 || bounds.keysLost());
   }
 
   private boolean hasLastingEntries() {
@@ -214,12 +235,21 @@ public final class GuardTracker {
     staged = new GuardFile(directory);
     stagedEvictionMs = 0;
     stagedForgottenKeyMs = 0;
+    stagedKeysLost = false;
+  }
+
+  /** Like {@link #startTransfer}, for a reset after which the log lacks the markers of all earlier requests. */
+  public void stageGap(boolean keysLost) {
+    startTransfer();
+    stagedForgottenKeyMs = budget.latestMs();
+    stagedKeysLost = keysLost;
   }
 
   /** Stores a leader's page, which has no effect until {@link #install}. */
   public void stage(SessionPage page) throws IOException {
     stagedEvictionMs = Math.max(stagedEvictionMs, page.evictedSessionMs());
     stagedForgottenKeyMs = Math.max(stagedForgottenKeyMs, page.forgottenKeyMs());
+    stagedKeysLost |= page.keysLost();
     if (!page.requests().isEmpty()) {
       staged.stage(page.requests());
     }
@@ -227,7 +257,7 @@ public final class GuardTracker {
 
   /** Returns whether the staged pages have any session, or report a removed session or key. */
   public boolean hasStaged() {
-    return staged.slots() > 0 || stagedEvictionMs > 0 || stagedForgottenKeyMs > 0;
+    return staged.slots() > 0 || stagedEvictionMs > 0 || stagedForgottenKeyMs > 0 || stagedKeysLost;
   }
 
   /**
@@ -240,7 +270,7 @@ public final class GuardTracker {
       staged.completeStaged(new GuardFile.Mark(newStartOffset, -1),
           new GuardState.Bounds(own.limits(), own.expiredAtMs(), newStartOffset,
               Math.max(own.forgottenKeyMs(), stagedForgottenKeyMs),
-              stagedEvictionMs, false));
+              stagedEvictionMs, stagedKeysLost));
     }
   }
 
@@ -264,6 +294,7 @@ public final class GuardTracker {
     state.configure(limits);
     hasFile = true;
     markedOffset = newStartOffset;
+    requireFile();
   }
 
   /** Writes a mark at the log end offset, unless the file is up to date or the disk is full. */
@@ -275,6 +306,7 @@ public final class GuardTracker {
 
   /** Makes the entries that outlive their records durable before the log start offset advances. */
   public void beforeDeletion(long logEndOffset) throws IOException {
+    requireFile();
     checkpoint(logEndOffset);
     if (hasFile && (tiered || hasLastingEntries())) {
       file.flush();
@@ -307,9 +339,12 @@ public final class GuardTracker {
     try {
       save(logEndOffset, rewrite);
     } catch (StorageFullException e) {
-      LOG.debug("partition={} has no disk space for its request markers: {}", directory.metadata().id(),
-          e.getMessage());
+      deferred(e);
     }
+  }
+
+  private void deferred(StorageFullException e) {
+    LOG.debug("partition={} has no disk space for its request markers: {}", directory.metadata().id(), e.getMessage());
   }
 
   private void save(long logEndOffset, boolean rewrite) throws IOException {

@@ -13,19 +13,22 @@ import java.util.zip.CRC32C;
 
 /**
  * One page of the producer sessions that a leader sends to a follower before the follower resets its log. The pages of
- * a tiered log also have its idempotency keys. The encoding has the end offset and the two times, then the base offset,
- * count and marker of each request, and a CRC32C.
+ * a tiered log also have its idempotency keys. The encoding has the end offset, the two times and the flag, then the
+ * base offset, count and marker of each request, and a CRC32C.
  *
  * @param requests in the order of their offsets
  * @param endOffset the page covers the requests that end at or before this offset; {@link Long#MAX_VALUE} in the last
  *     page
  * @param evictedSessionMs the latest time of a request whose session the leader has evicted, or 0
  * @param forgottenKeyMs the latest receipt time of an idempotency key that the leader has removed, or 0
+ * @param keysLost whether the leader may lack keys of the minimum window
  */
-public record SessionPage(List<GuardEntry> requests, long endOffset, long evictedSessionMs, long forgottenKeyMs) {
+public record SessionPage(List<GuardEntry> requests, long endOffset, long evictedSessionMs, long forgottenKeyMs,
+    boolean keysLost) {
   private static final int MAX_REQUESTS = 8 * 1024;
   private static final int REQUEST_BYTES = Long.BYTES + Integer.BYTES + GuardFormat.BYTES;
-  private static final int EMPTY_BYTES = 3 * Long.BYTES + Integer.BYTES;
+  private static final int HEADER_BYTES = 3 * Long.BYTES + 1;
+  private static final int EMPTY_BYTES = HEADER_BYTES + Integer.BYTES;
 
   /**
    * Selects the first requests that end after {@code sinceOffset} and at or before {@code startOffset}. The follower
@@ -49,12 +52,12 @@ public record SessionPage(List<GuardEntry> requests, long endOffset, long evicte
     }
     // The times are read last, because the appends of other logs can evict a session at any time.
     return new SessionPage(List.copyOf(first.values()), first.size() < capacity ? Long.MAX_VALUE : first.lastKey(),
-        state.newestMissingSessionMs(), state.newestMissingKeyMs());
+        state.newestMissingSessionMs(), state.newestMissingKeyMs(), state.hasRecentlyLostKeys());
   }
 
   public ByteBuffer encode() {
     ByteBuffer bytes = ByteBuffer.allocate(EMPTY_BYTES + requests.size() * REQUEST_BYTES);
-    bytes.putLong(endOffset).putLong(evictedSessionMs).putLong(forgottenKeyMs);
+    bytes.putLong(endOffset).putLong(evictedSessionMs).putLong(forgottenKeyMs).put((byte) (keysLost ? 1 : 0));
     for (GuardEntry request : requests) {
       GuardFormat.write(request.guard(), bytes.putLong(request.baseOffset()).putInt(request.count()));
     }
@@ -69,7 +72,7 @@ public record SessionPage(List<GuardEntry> requests, long endOffset, long evicte
       throw corrupt();
     }
     List<GuardEntry> requests = new ArrayList<>();
-    for (int at = 3 * Long.BYTES; at < length; at += REQUEST_BYTES) {
+    for (int at = HEADER_BYTES; at < length; at += REQUEST_BYTES) {
       ByteBuffer request = page.slice(page.position() + at, REQUEST_BYTES);
       long baseOffset = request.getLong();
       int count = request.getInt();
@@ -80,7 +83,7 @@ public record SessionPage(List<GuardEntry> requests, long endOffset, long evicte
       requests.add(new GuardEntry(guard, baseOffset, count));
     }
     return new SessionPage(requests, page.getLong(page.position()), page.getLong(page.position() + Long.BYTES),
-        page.getLong(page.position() + 2 * Long.BYTES));
+        page.getLong(page.position() + 2 * Long.BYTES), page.get(page.position() + 3 * Long.BYTES) != 0);
   }
 
   private static OttlaException corrupt() {

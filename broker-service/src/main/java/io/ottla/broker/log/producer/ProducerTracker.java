@@ -329,11 +329,16 @@ public final class ProducerTracker {
   public ProducerCursor stage(ProducerCursor cursor, ByteBuffer bytes) throws IOException {
     ProducerPage page = ProducerPage.decode(bytes, budget.nowMs());
     if (cursor.startsTransfer()) {
-      discardStaged();
-      incoming = new IncomingProducers(directory);
+      startTransfer();
     }
     staged().add(cursor, page, budget.nowMs());
     return cursor.after(page.lastId());
+  }
+
+  /** Discards all staged files, and stages a state without producers. */
+  public void startTransfer() throws IOException {
+    discardStaged();
+    incoming = new IncomingProducers(directory);
   }
 
   private IncomingProducers staged() {

@@ -220,6 +220,19 @@ class MinimumWindowTest {
   }
 
   @Test
+  void aLossOfKeysDependsNeitherOnALaggingLowerBoundOfTheTimeNorOnItsCorrection() {
+    long[] lagMs = {DAY};
+    GuardState lagging = state(
+        new GuardBudget(HeapAccount.fixed(LIMIT), MINUTE, () -> nowMs - START, () -> nowMs - lagMs[0], () -> nowMs));
+    lagging.markKeysLost(10);
+    lagMs[0] = 0;
+    nowMs += MINUTE - 1;
+
+    assertThat(lead(lagging, key(1, 1))).isFalse();
+    assertThat(lagging.windowMs(nowMs)).isEqualTo(MINUTE - 1);
+  }
+
+  @Test
   void afterALossOfKeysOnlyTheSessionsWithALocalRequestContinueUntilTheOthersHaveExpired() {
     state.configure(new GuardLimits(MINUTE, 100_000, false));
     replicate(state, session(1, 0, 0));

@@ -15,7 +15,7 @@ import org.junit.jupiter.api.Test;
 class SessionPageTest {
   private static final SessionPage SAMPLE =
       new SessionPage(List.of(new GuardEntry(new WriteGuard.Session(new UUID(1, 2), 3, 4, 5), 6, 7),
-          new GuardEntry(new WriteGuard.Session(new UUID(8, 9), 10, 11, 12), 13, 14)), 27, 15, 16);
+          new GuardEntry(new WriteGuard.Session(new UUID(8, 9), 10, 11, 12), 13, 14)), 27, 15, 16, true);
 
   @Test
   void aPageHasItsReleasedForm() throws IOException {
