@@ -1,5 +1,7 @@
 package io.ottla.cluster.faults.records;
 
+import ch.qos.logback.classic.Level;
+import ch.qos.logback.classic.Logger;
 import io.ottla.cluster.faults.WorkloadContext;
 import io.ottla.cluster.faults.records.RecordedGroup.Progress;
 import io.ottla.cluster.history.Event;
@@ -22,16 +24,25 @@ import org.apache.kafka.clients.consumer.CooperativeStickyAssignor;
 import org.apache.kafka.clients.consumer.KafkaConsumer;
 import org.apache.kafka.clients.consumer.OffsetAndMetadata;
 import org.apache.kafka.clients.consumer.RangeAssignor;
+import org.apache.kafka.clients.consumer.internals.ConsumerNetworkThread;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.errors.RebalanceInProgressException;
 import org.apache.kafka.common.errors.TimeoutException;
 import org.apache.kafka.common.serialization.StringDeserializer;
+import org.slf4j.LoggerFactory;
 
 /** A group member that uses Kafka's Java consumer and commits synchronously, also before it releases a partition. */
 final class KafkaMember implements RecordedGroup.Member, ConsumerRebalanceListener {
   private static final Duration POLL = Duration.ofMillis(200);
   private static final Duration COMMIT_TIMEOUT = Duration.ofSeconds(30);
   private static final Duration CLOSE_TIMEOUT = Duration.ofSeconds(10);
+  /** If the poll interval ends while a KIP-848 consumer closes without leaving, it loops until this timeout. */
+  private static final Duration SUSPEND_TIMEOUT = Duration.ofSeconds(2);
+
+  static {
+    // That loop logs a stack trace in each turn.
+    ((Logger) LoggerFactory.getLogger(ConsumerNetworkThread.class)).setLevel(Level.OFF);
+  }
 
   /** The rebalance protocols. */
   enum Protocol {
@@ -140,7 +151,7 @@ final class KafkaMember implements RecordedGroup.Member, ConsumerRebalanceListen
     ConsumerGroupMetadata identity = consumer.groupMetadata();
     DelayedCommit commit = new DelayedCommit(group, name, identity, usable ? Map.copyOf(progress) : Map.of());
     usable = false;
-    consumer.close(CloseOptions.timeout(CLOSE_TIMEOUT)
+    consumer.close(CloseOptions.timeout(SUSPEND_TIMEOUT)
         .withGroupMembershipOperation(GroupMembershipOperation.REMAIN_IN_GROUP));
     return commit;
   }
