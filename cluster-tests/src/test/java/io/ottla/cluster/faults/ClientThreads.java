@@ -16,7 +16,8 @@ public final class ClientThreads implements AutoCloseable {
   private static final Duration SURGE = Duration.ofMillis(700);
 
   private final long seed;
-  private final double load;
+  private final @Nullable Double load;
+  private final Throttle throttle = Throttle.ofThisMachine();
   private final Queue<Thread> producers = new ConcurrentLinkedQueue<>();
   private final Queue<Thread> others = new ConcurrentLinkedQueue<>();
   private final AtomicReference<@Nullable AssertionError> failure = new AtomicReference<>();
@@ -29,8 +30,8 @@ public final class ClientThreads implements AutoCloseable {
     void run(Random random) throws Exception;
   }
 
-  /** @param load the divisor of the clients' pauses */
-  ClientThreads(long seed, double load) {
+  /** @param load the divisor of the clients' pauses, or null to adapt them to the machine */
+  ClientThreads(long seed, @Nullable Double load) {
     this.seed = seed;
     this.load = load;
   }
@@ -68,7 +69,8 @@ public final class ClientThreads implements AutoCloseable {
 
   /** Pauses a client between two requests for a random time, except during a {@link #surge}. */
   public synchronized void pace(Random random, int maxMs) {
-    long end = System.nanoTime() + (long) (random.nextDouble() * maxMs * 1e6 / load);
+    double factor = load == null ? throttle.factor(System.nanoTime()) : 1 / load;
+    long end = System.nanoTime() + (long) (random.nextDouble() * maxMs * 1e6 * factor);
     try {
       for (long now = System.nanoTime(); now < end && now >= surgeEnd; now = System.nanoTime()) {
         TimeUnit.NANOSECONDS.timedWait(this, end - now);

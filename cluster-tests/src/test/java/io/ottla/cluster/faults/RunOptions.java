@@ -65,8 +65,9 @@ public final class RunOptions {
   public int widePartitions = 6;
   @Option(names = "--wide-producers", description = "The producers of WIDE. Each uses all partitions of one topic.")
   public int wideProducers = 3;
-  @Option(names = "--load", description = "Divides the clients' pauses. The default suits two CPUs.")
-  double load = 1;
+  @Option(names = "--load", description = "Divides the clients' pauses. Without it, they grow while the CPUs are busy.")
+  @Nullable
+  Double load;
   @Option(names = "--timeout", description = "The brokers' produce timeout, in milliseconds.")
   long produceTimeoutMs = 10_000;
   @Option(names = "--set", paramLabel = "NAME=VALUE", description = "A setting of all nodes.")

@@ -23,6 +23,8 @@ import java.util.stream.Stream;
 @Workload.Requires(bucket = true, latestLevel = true)
 final class TieredWorkload implements Workload {
   private static final String AGE_MS = "6000";
+  /** The flush interval of the other topics. Each upload costs CPU time in all nodes. */
+  private static final String FLUSH_MS = "20000";
   private static final String TOPIC = "orders";
 
   private final CheckedRun run;
@@ -36,14 +38,16 @@ final class TieredWorkload implements Workload {
   @Override
   public void start() {
     // The defaults also reach the topics that clients create later, such as the repartition topics of Streams.
-    Map.of("log.remote.storage.enable", "true", "log.remote.backup.enable", "true", "log.remote.flush.ms", AGE_MS,
+    Map.of("log.remote.storage.enable", "true", "log.remote.backup.enable", "true", "log.remote.flush.ms", FLUSH_MS,
         "log.local.retention.ms", AGE_MS).forEach(run::configure);
     for (String topic : run.listTopics(run.cluster().brokers().getFirst())) {
       if (!topic.startsWith(RecordedTopics.TEMPORARY) && !run.isCompacted(topic)) {
-        Map.of("remote.storage.enable", "true", "segment.ms", AGE_MS, "file.delete.delay.ms", AGE_MS)
+        Map.of("remote.storage.enable", "true", "segment.ms", topic.equals(TOPIC) ? AGE_MS : FLUSH_MS,
+            "file.delete.delay.ms", AGE_MS)
             .forEach((name, value) -> run.configureTopic(topic, name, value));
       }
     }
+    run.configureTopic(TOPIC, "remote.flush.ms", AGE_MS);
   }
 
   /** Requires that the records so far leave the disks, which shows that uploads continue after a fault. */
