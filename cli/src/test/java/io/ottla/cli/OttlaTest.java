@@ -51,26 +51,12 @@ class OttlaTest {
 
   @ParameterizedTest
   @MethodSource("everyCommand")
-  void everyCommandHasHelpWithTwoExamples(List<String> path) {
+  void everyCommandHasHelpWithTwoExamplesThatParse(List<String> path) {
     Outcome outcome = cli().run(Stream.concat(path.stream(), Stream.of("--help")).toArray(String[]::new));
     assertThat(outcome.exitCode()).isEqualTo(ExitCode.OK);
     assertThat(outcome.out()).startsWith("Usage: ottla");
     assertThat(outcome.lines().stream().filter(line -> line.startsWith("  ") && line.contains("ottla ")))
         .hasSizeGreaterThan(1);
-  }
-
-  @Test
-  void theVersionIsPrinted() {
-    Outcome outcome = cli().run("--version");
-    assertThat(outcome.exitCode()).isEqualTo(ExitCode.OK);
-    assertThat(outcome.lines()).singleElement().asString().startsWith("ottla ");
-  }
-
-  /** Every example that the help shows is at least a command line that parses. */
-  @ParameterizedTest
-  @MethodSource("everyCommand")
-  void examplesInTheHelpParse(List<String> path) {
-    Outcome outcome = cli().run(Stream.concat(path.stream(), Stream.of("--help")).toArray(String[]::new));
     List<String> examples = outcome.lines().stream().filter(line -> line.startsWith("  ")).map(String::strip)
         .flatMap(line -> Arrays.stream(line.split(" [|#] "))).map(String::strip)
         .filter(part -> part.startsWith("ottla ")).toList();
@@ -79,6 +65,13 @@ class OttlaTest {
       String[] words = example.substring("ottla ".length()).replaceAll(" <.*", "").split(" +");
       assertThat(parses(words)).as(example).isTrue();
     }
+  }
+
+  @Test
+  void theVersionIsPrinted() {
+    Outcome outcome = cli().run("--version");
+    assertThat(outcome.exitCode()).isEqualTo(ExitCode.OK);
+    assertThat(outcome.lines()).singleElement().asString().startsWith("ottla ");
   }
 
   private static boolean parses(String... words) {
