@@ -95,7 +95,7 @@
 
     <formatter.config>${maven.multiModuleProjectDirectory}/build-config/eclipse-formatter.xml</formatter.config>
     <!-- The JUnit tag expressions and simulation seeds of the default build. The profiles override them. -->
-    <rotating.tags>group-1 | group-2 | group-3 | group-4 | group-5 | group-6 | group-7 | group-8</rotating.tags>
+    <rotating.tags>group-1 | group-2 | group-3 | group-4 | group-5 | group-6 | group-7 | group-8 | group-9 | group-10 | group-11</rotating.tags>
     <unit.tags>!(extended | ${rotating.tags})</unit.tags>
     <it.tags>smoke</it.tags>
     <ottla.sim.seeds>10</ottla.sim.seeds>
@@ -104,6 +104,7 @@
     <!-- The test classes that the `check` profile leaves out; large modules add to them. -->
     <check.excludes>**/*ArchitectureTest.java</check.excludes>
     <java.lints>-Xlint:all,-processing,-serial,-classfile,-this-escape</java.lints>
+    <lint.compiler.level>1</lint.compiler.level>
     <argLine/>
     <!-- Most test runs are too short to benefit from the optimising JIT compiler. -->
     <test.compiler.level>1</test.compiler.level>
@@ -469,6 +470,7 @@
               <artifactId>maven-compiler-plugin</artifactId>
               <configuration>
                 <compilerArgs combine.children="append">
+                  <arg>-J-XX:TieredStopAtLevel=${lint.compiler.level}</arg>
                   <arg>-XDcompilePolicy=simple</arg>
                   <arg>--should-stop=ifError=FLOW</arg>
                   <arg>${java.lints}</arg>

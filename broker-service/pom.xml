@@ -12,6 +12,8 @@
   <properties>
     <!-- Without the optimising JIT compiler, password hashing and the replica simulation take minutes. -->
     <test.compiler.level>4</test.compiler.level>
+    <!-- Error Prone needs minutes for this module, while the other modules wait for it. -->
+    <lint.compiler.level>4</lint.compiler.level>
     <!-- The tests log megabytes. Their output is in target/surefire-reports. -->
     <maven.test.redirectTestOutputToFile>true</maven.test.redirectTestOutputToFile>
     <check.excludes>

@@ -57,6 +57,7 @@ class FirstCommandsIT {
   }
 
   @Test
+  @Tag("group-10")
   void theManualsCommandsWorkInTheirOrderAndAnswerWhatItShows() throws Exception {
     follow(PAGES, "");
   }

@@ -58,10 +58,12 @@ import org.apache.kafka.common.serialization.StringDeserializer;
 import org.apache.kafka.common.serialization.StringSerializer;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
 /** Kafka's Java client on a node with TLS, all authentication mechanisms, ACLs and quotas. */
+@Tag("group-9")
 class KafkaSecurityIT {
   private static final String PASSWORD = "correct horse battery";
   private static final String ISSUER = "https://issuer.test";

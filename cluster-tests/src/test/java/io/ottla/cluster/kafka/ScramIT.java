@@ -30,11 +30,13 @@ import org.apache.kafka.common.errors.ClusterAuthorizationException;
 import org.apache.kafka.common.errors.SaslAuthenticationException;
 import org.apache.kafka.common.serialization.StringSerializer;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Kafka clients authenticate with SCRAM. The command line acts as the anonymous super user. */
+@Tag("group-9")
 class ScramIT {
   private static final ScramMechanism SHA_256 = ScramMechanism.SCRAM_SHA_256;
   private static final ScramMechanism SHA_512 = ScramMechanism.SCRAM_SHA_512;

@@ -26,7 +26,7 @@ import org.junit.jupiter.api.TestInstance;
  * {@code https://gate/logs}.
  */
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
-@Tag("extended")
+@Tag("group-9")
 class BehindProxyTest {
   private static final ObjectMapper JSON = new ObjectMapper();
 
