@@ -197,9 +197,10 @@ class QueueCommandsTest {
     assertThat(run("queues describe q").out()).isEqualTo(released);
     SERVER.answer("/queues/q", """
         {"name":"q","paused":true,"ordering":"key","filter":"a\\u001b","counts":{"filtered":3},
-         "key_backlogs":[{"partition":1,"offset":2,"waiting":9}],
+         "key_backlogs":[{"partition":1,"offset":2,"waiting":9}],"read_error":"Gone.",
          "members":[{"member_id":"m","client_id":"c\\u001b","client_host":"h"}]}""");
     assertThat(run("queues describe q").out().replaceAll(" +", " ")).contains("q: paused, ", "3 filtered",
+        "read error: Gone.",
         "9 records wait for the key of offset 2", "share consumer m: client c? at h", "ordering key\nfilter a?\n");
   }
 

@@ -31,7 +31,6 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
-import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicReference;
@@ -50,6 +49,8 @@ final class DeadLetterWriter {
   private static final String OMITTED = "(The record is too large for this topic and was omitted.)";
   private static final long SECRET_RETRY_MS = 60_000;
   private static final int PRODUCE_TIMEOUT_MS = 10_000;
+  /** How long after an attempt with an unknown outcome its letter may still arrive, unless a broker has stalled. */
+  private static final long ARRIVAL_MS = 3L * PRODUCE_TIMEOUT_MS;
   private static final long RETRY_MS = 1_000;
   private static final long LOG_INTERVAL_MS = 60_000;
 
@@ -57,10 +58,8 @@ final class DeadLetterWriter {
   private final QueueServices services;
   private final SingleTask passes;
   private final AtomicReference<CompletableFuture<Boolean>> nextPass = new AtomicReference<>(new CompletableFuture<>());
-  /** The dead records that the bucket has not delivered. They are retried when all other records are copied. */
-  private final Map<Lease, OttlaException> postponed = new ConcurrentHashMap<>();
-  /** The leases of the current batch whose letters may have been written, and must therefore keep their numbers. */
-  private final Set<Lease> sent = ConcurrentHashMap.newKeySet();
+  /** For the leases of the current batch whose letters may have been written, the time until which one may arrive. */
+  private final Map<Lease, Long> inDoubt = new ConcurrentHashMap<>();
   private volatile long retryAtMs = Long.MIN_VALUE;
   private volatile @Nullable String error;
   private long nextLogMs = Long.MIN_VALUE;
@@ -70,8 +69,16 @@ final class DeadLetterWriter {
     WRITTEN,
     /** The queue no longer has a dead-letter topic. */
     NO_TOPIC,
-    LOST,
-    POSTPONED
+    LOST
+  }
+
+  /** Indicates that the bucket has not delivered a dead record, and that the record has no letter. */
+  private static final class Unreadable extends OttlaException {
+    private static final long serialVersionUID = 1L;
+
+    Unreadable(OttlaException cause) {
+      super(cause.code(), String.valueOf(cause.getMessage()));
+    }
   }
 
   /** A dead record's content, with the position that workers have seen. */
@@ -85,9 +92,9 @@ final class DeadLetterWriter {
    */
   private record Keys(SignatureScheme.@Nullable Signer signer, @Nullable CopySource copies) {}
 
-  /** @param inDoubt the leases of the stored batch, whose letters an earlier coordinator may have written */
-  DeadLetterWriter(QueueStore store, QueueServices services, List<Lease> inDoubt) {
-    sent.addAll(inDoubt);
+  /** @param stored the leases of the stored batch, whose letters an earlier coordinator may have written */
+  DeadLetterWriter(QueueStore store, QueueServices services, List<Lease> stored) {
+    stored.forEach(lease -> inDoubt.put(lease, services.time().get().monotonicMs() + ARRIVAL_MS));
     this.store = store;
     this.services = services;
     this.passes = new SingleTask(services.scheduler(), this::pass);
@@ -151,15 +158,12 @@ final class DeadLetterWriter {
     int partitions =
         target == null ? 0 : services.view().image().topic(target).map(topic -> topic.partitions().size()).orElse(0);
     CoordinatorResult<List<Numbered>> dying = store.run((state, _) -> state.definition().deadLetterSecret() == null
-        ? state.dying(ReplayWindow.BATCH_SIZE, postponed.keySet()).stream().map(dead -> new Numbered(dead, UNSIGNED, 0))
-            .toList()
-        : state.letters().nextBatch(partitions, postponed.keySet()));
+        ? state.dying(ReplayWindow.BATCH_SIZE).stream().map(dead -> new Numbered(dead, UNSIGNED, 0)).toList()
+        : state.letters().nextBatch(partitions));
     List<Numbered> batch = QueueStore.uncommitted(dying);
-    sent.retainAll(batch.stream().map(one -> one.dead().lease()).toList());
+    inDoubt.keySet().retainAll(batch.stream().map(one -> one.dead().lease()).toList());
     if (batch.isEmpty()) {
-      OttlaException unread = postponed.values().stream().findAny().orElse(null);
-      postponed.clear();
-      return unread == null ? CompletableFuture.completedFuture(false) : CompletableFuture.failedFuture(unread);
+      return CompletableFuture.completedFuture(false);
     }
     DeadLetterSecret secret = QueueStore.uncommitted(store.run((state, _) -> state.definition())).deadLetterSecret();
     Keys keys = new Keys(secret == null ? null : services.signatures().signer(secret.secret()),
@@ -199,19 +203,27 @@ final class DeadLetterWriter {
     Map<Numbered, CompletableFuture<Outcome>> copies = new LinkedHashMap<>();
     dying.forEach(one -> copies.put(one, CompletableFuture.supplyAsync(() -> copy(one, keys), services.scheduler())));
     return CompletableFuture.allOf(copies.values().toArray(CompletableFuture[]::new)).handleAsync((_, _) -> {
-      store.change((state, _) -> {
+      Map<Lease, String> unreadable = new LinkedHashMap<>();
+      Map<Lease, CompletableFuture<Outcome>> failed = new LinkedHashMap<>();
+      store.change((state, now) -> {
         int signed = 0;
         for (Map.Entry<Numbered, CompletableFuture<Outcome>> copy : copies.entrySet()) {
-          if (!copy.getValue().isCompletedExceptionally() && copy.getValue().resultNow() != Outcome.POSTPONED) {
+          Lease lease = copy.getKey().dead().lease();
+          if (!copy.getValue().isCompletedExceptionally()) {
             Outcome outcome = copy.getValue().resultNow();
-            state.settleDead(copy.getKey().dead().lease(), outcome != Outcome.LOST);
+            state.settleDead(lease, outcome != Outcome.LOST);
             signed += outcome == Outcome.WRITTEN && copy.getKey().serial() != UNSIGNED ? 1 : 0;
+          } else if (copy.getValue().exceptionNow() instanceof Unreadable e) {
+            unreadable.put(lease, String.valueOf(e.getMessage()));
+          } else {
+            failed.put(lease, copy.getValue());
           }
         }
         state.letters().addWritten(signed);
+        unreadable.forEach((lease, reason) -> state.unreadable().suspendDead(lease, failed.keySet(), reason, now));
       });
-      copies.values().forEach(Futures::result);
-      error = postponed.values().stream().findAny().map(OttlaException::getMessage).orElse(null);
+      failed.values().forEach(Futures::result);
+      error = null;
       return true;
     }, services.scheduler());
   }
@@ -229,7 +241,6 @@ final class DeadLetterWriter {
       if (source == null) {
         return Outcome.LOST;
       }
-      sent.add(numbered.dead().lease());
       RecordResult result = produce(numbered, target, letter(queue, keys, target, numbered, source, false), held);
       if (isTooLarge(result)) {
         // The headers still identify the original, so it can be read and redriven.
@@ -247,12 +258,29 @@ final class DeadLetterWriter {
       }
       return Outcome.WRITTEN;
     } catch (OttlaException e) {
-      if (!e.code().isRemoteFailure() || sent.contains(numbered.dead().lease())) {
+      if (!e.code().isRemoteFailure()) {
         throw e;
       }
-      postponed.put(numbered.dead().lease(), e);
-      return Outcome.POSTPONED;
+      return withoutSource(numbered.dead().lease(), target, e);
     }
+  }
+
+  /**
+   * Decides about an unreadable record. If its letter may have been sent, no later batch may start while that letter
+   * can still arrive, because a redrive would reject the letter as a replay.
+   */
+  private Outcome withoutSource(Lease lease, String target, OttlaException failure) {
+    Long arrivalMs = inDoubt.get(lease);
+    if (arrivalMs != null) {
+      boolean mayArrive = services.time().get().monotonicMs() < arrivalMs;
+      if (services.records().isWritten(target, key(lease))) {
+        return Outcome.WRITTEN;
+      }
+      if (mayArrive) {
+        throw failure;
+      }
+    }
+    throw new Unreadable(failure);
   }
 
   private static boolean isTooLarge(RecordResult result) {
@@ -319,10 +347,17 @@ final class DeadLetterWriter {
 
   private RecordResult produce(Numbered numbered, String target, ProducerRecord letter, HeldMemory held) {
     Lease lease = numbered.dead().lease();
+    try {
+      return services.records().produce(new ProduceCommand(target, List.of(letter), Acks.ALL, PRODUCE_TIMEOUT_MS,
+          Validation.WITHOUT_SCHEMA).guardedBy(new ProduceGuard(key(lease), null)), held).getFirst();
+    } finally {
+      inDoubt.put(lease, services.time().get().monotonicMs() + ARRIVAL_MS);
+    }
+  }
+
+  private ProduceGuard.IdempotencyKey key(Lease lease) {
     // A client's key cannot contain a space, so it never collides with this one.
-    String key = store.definition().queueId() + " " + lease.partition() + " " + lease.offset() + " " + lease.holder();
-    return services.records().produce(new ProduceCommand(target, List.of(letter), Acks.ALL, PRODUCE_TIMEOUT_MS,
-        Validation.WITHOUT_SCHEMA).guardedBy(new ProduceGuard(new ProduceGuard.IdempotencyKey(key, 0), null)), held)
-        .getFirst();
+    return new ProduceGuard.IdempotencyKey(
+        store.definition().queueId() + " " + lease.partition() + " " + lease.offset() + " " + lease.holder(), 0);
   }
 }

@@ -154,6 +154,7 @@ public sealed interface QueueCall<A> {
    * @param throttledUntilMs when a subscription may probe its overloaded receiver, or null if it is not throttled
    * @param held whether the queue delivers nothing, for {@link #HELD_REASON}
    * @param keyBacklogs the keys that stop an ordered queue from reading ahead, or null if there are none
+   * @param readError why the queue cannot read a record from tiered storage, or null
    */
   record Status(QueueCounts counts, List<Long> positions, List<Integer> unavailable,
       @Nullable PushFailure lastFailure,
@@ -161,7 +162,8 @@ public sealed interface QueueCall<A> {
       @JsonInclude(JsonInclude.Include.NON_DEFAULT) boolean restoring,
       @JsonInclude(JsonInclude.Include.NON_NULL) @Nullable Long throttledUntilMs,
       @JsonInclude(JsonInclude.Include.NON_DEFAULT) boolean held,
-      @JsonInclude(JsonInclude.Include.NON_NULL) @Nullable List<KeyBacklog> keyBacklogs) {
+      @JsonInclude(JsonInclude.Include.NON_NULL) @Nullable List<KeyBacklog> keyBacklogs,
+      @JsonInclude(JsonInclude.Include.NON_NULL) @Nullable String readError) {
     public static final String HELD_REASON = "Records are not delivered, because a quorum recovery found no stored "
         + "progress. If the queue or subscription had been deleted, delete it again. To keep it, seek it.";
   }

@@ -2,29 +2,21 @@ package io.ottla.broker.queue;
 
 import io.ottla.broker.coordinator.core.CoordinatorResult;
 import io.ottla.broker.coordinator.core.Now;
-import io.ottla.broker.partition.OffsetSpec;
-import io.ottla.broker.partition.ReadPosition;
+import io.ottla.broker.queue.QueueReader.Round;
 import io.ottla.broker.queue.core.Copies;
 import io.ottla.broker.queue.core.Message;
 import io.ottla.broker.queue.core.QueueState;
 import io.ottla.broker.queue.core.ReadAhead;
 import io.ottla.broker.queue.core.ShareScope;
-import io.ottla.broker.records.fetch.PartitionRecords;
-import io.ottla.broker.records.fetch.TopicReadCommand;
-import io.ottla.broker.records.fetch.TopicReadResult;
-import io.ottla.broker.security.AccessCheck;
 import io.ottla.common.error.ErrorCode;
 import io.ottla.common.error.OttlaException;
 import io.ottla.common.memory.HeldMemory;
 import io.ottla.common.memory.MemoryUse;
 import io.ottla.common.metadata.BrokerRegistration;
 import io.ottla.common.metadata.MetadataImage;
-import io.ottla.common.metadata.MetadataLevel;
 import io.ottla.common.metadata.TopicImage;
-import io.ottla.common.record.Record;
 import io.ottla.common.security.access.Audit;
 import java.util.ArrayList;
-import java.util.HashMap;
 import java.util.Iterator;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -60,6 +52,7 @@ final class Receivers {
   private final QueueServices services;
   private final ReadAhead cache;
   private final QueueFilter filter;
+  private final QueueReader reader;
   private final HeldMemory cacheMemory;
   private final SingleTask rounds;
   private final SequencedMap<Long, Waiter> waiters = new LinkedHashMap<>();
@@ -72,8 +65,6 @@ final class Receivers {
   /** The last round in which the filter has held back records. */
   private long filteredRound;
   private long retryAtMs = Long.MAX_VALUE;
-  /** The error of the bucket in the last round, or null. */
-  private @Nullable OttlaException remoteFailure;
   private int knownPartitions;
   private volatile CompletableFuture<Object> newRecords = new CompletableFuture<>();
 
@@ -91,30 +82,12 @@ final class Receivers {
     }
   }
 
-  /** What the reads of one round have found. */
-  private static final class Round {
-    private long number;
-    private boolean progress;
-    private boolean unavailable;
-    /** Whether the round runs without waiting requests, see {@link QueueFilter}. */
-    private boolean sweeps;
-    private boolean admitted;
-    private boolean filterDeferred;
-    private @Nullable OttlaException remoteFailure;
-
-    void failed(@Nullable OttlaException error) {
-      if (error != null && error.code().isRemoteFailure()) {
-        // The error is retriable even for a corrupt object, because a worker that stopped would serve no partition.
-        remoteFailure = ErrorCode.REMOTE_STORAGE_UNAVAILABLE.exception(error.getMessage());
-      }
-    }
-  }
-
   Receivers(QueueStore store, QueueState state, QueueServices services) {
     this.store = store;
     this.services = services;
     this.cache = new ReadAhead(state);
     this.filter = new QueueFilter(services);
+    this.reader = new QueueReader(store, services, cache, filter);
     this.cacheMemory = services.budget().open(MemoryUse.READ);
     this.rounds = new SingleTask(services.scheduler(), finished -> {
       round();
@@ -177,7 +150,7 @@ final class Receivers {
     }
   }
 
-  /** Ends the leases, delays and waits that are due. */
+  /** Ends the leases, delays and waits that are due, and starts the probes of unreadable records. */
   void tick(MetadataImage image) {
     int partitions = image.topic(store.definition().topicId()).map(topic -> topic.partitions().size()).orElse(0);
     respond(store.run((state, now) -> {
@@ -194,7 +167,9 @@ final class Receivers {
       if (waiters.isEmpty() && filter.isSweepDue(state.definition(), now)) {
         rounds.request();
       }
-      return endWaits(now, image, new ArrayList<>());
+      state.unreadable().startProbes(now)
+          .forEach(sequence -> services.scheduler().execute(new ReadProbes(store, services, sequence)));
+      return endWaits(state, now, image, new ArrayList<>());
     }));
   }
 
@@ -236,7 +211,7 @@ final class Receivers {
   }
 
   /** Ends the waits that have timed out, and those of brokers that can no longer deliver a response. */
-  private List<Served> endWaits(Now now, MetadataImage image, List<Served> served) {
+  private List<Served> endWaits(QueueState state, Now now, MetadataImage image, List<Served> served) {
     waiters.values().removeIf(waiter -> {
       long graceMs = waiter.scope() != null ? (finishedRound >= waiter.round() ? 0 : ROUND_WAIT_MS)
           : exhaustedRound >= waiter.round() ? 0
@@ -244,9 +219,15 @@ final class Receivers {
       boolean over = now.monotonicMs() >= waiter.deadlineMs() + graceMs
           || image.broker(waiter.call().server()).map(BrokerRegistration::fenced).orElse(true);
       // An empty response would look like an empty queue. A share fetch must still report its acknowledgements.
-      return over && served.add(new Served(waiter, List.of(), waiter.scope() == null ? remoteFailure : null));
+      return over && served.add(new Served(waiter, List.of(), waiter.scope() == null ? readFailure(state) : null));
     });
     return served;
+  }
+
+  /** The error is retriable even for a corrupt object, because a worker that stopped would serve no partition. */
+  private static @Nullable OttlaException readFailure(QueueState state) {
+    String error = state.unreadable().deliveryError();
+    return error == null ? null : ErrorCode.REMOTE_STORAGE_UNAVAILABLE.exception(error);
   }
 
   private Stream<Served> respond(CoordinatorResult<List<Served>> result) {
@@ -288,7 +269,7 @@ final class Receivers {
     try {
       TopicImage topic = services.topicOf(store.definition());
       Round round = new Round();
-      read(topic, null, round, QueueStore.uncommitted(store.run((state, now) -> {
+      reader.read(topic, null, round, QueueStore.uncommitted(store.run((state, now) -> {
         round.number = ++startedRounds;
         round.sweeps = waiters.isEmpty() && filter.beginSweep(state.definition(), now);
         cache.evict(now);
@@ -301,7 +282,7 @@ final class Receivers {
         round.progress |= enough;
         return wanted(state, cache.planAdmission(enough ? 0 : topic.partitions().size(), demand, now));
       }));
-      read(topic, null, round, admission);
+      reader.read(topic, null, round, admission);
       finish(topic, round, admission);
     } catch (OttlaException e) {
       LOG.debug("event=queue_round_ended queue={} reason=\"{}\"", QueueNames.logged(store.definition()),
@@ -315,11 +296,10 @@ final class Receivers {
       List<Served> served = new ArrayList<>();
       serve(state, now, true, served);
       finishedRound = round.number;
-      remoteFailure = round.remoteFailure;
       // The partitions that had enough records were not read, and may now have too few for the other requests.
       round.progress |= admission.blocked() && served.stream().anyMatch(one -> one.waiter().scope() != null);
       cacheMemory.holdAnyway(cache.heapBytes());
-      if (!round.progress && !round.unavailable) {
+      if (!round.progress && !round.unavailable && !state.unreadable().awaitsProbes()) {
         exhaustedRound = round.number;
       }
       boolean filtered = cache.takeFiltered();
@@ -329,7 +309,7 @@ final class Receivers {
       if (filtered || (round.sweeps && round.admitted)) {
         filter.sweepSoon();
       }
-      endWaits(now, services.view().image(), served);
+      endWaits(state, now, services.view().image(), served);
       waiting[0] = !waiters.isEmpty();
       retryAtMs = now.monotonicMs() + (round.unavailable || admission.blocked() ? RETRY_MS : IDLE_WAIT_MS);
       return served;
@@ -337,7 +317,8 @@ final class Receivers {
     if (waiting[0] && round.progress) {
       rounds.request();
     } else if (waiting[0] && !round.unavailable && !admission.offsets().isEmpty() && !services.records().pollsEnded()) {
-      CompletableFuture<Object> wait = services.records().awaitRecords(command(topic, admission), IDLE_WAIT_MS);
+      CompletableFuture<Object> wait =
+          services.records().awaitRecords(QueueReader.command(topic, admission), IDLE_WAIT_MS);
       newRecords = wait;
       wait.thenAccept(result -> {
         if (!Boolean.FALSE.equals(result)) { // false means that the next round has ended the wait
@@ -349,19 +330,10 @@ final class Receivers {
     }
   }
 
-  private static TopicReadCommand command(TopicImage topic, ReadAhead.Plan plan) {
-    List<ReadPosition> positions = plan.offsets().entrySet().stream()
-        .map(one -> new ReadPosition(Copies.topicPartition(one.getKey()), new OffsetSpec.At(one.getValue()))).toList();
-    // A timeout above 0 makes the read skip a slow leader early. This read never waits for records.
-    return new TopicReadCommand(topic.name(), positions, OffsetSpec.earliest(), plan.maxBytes(), 1, plan.maxRecords(),
-        1,
-        topic.id(), AccessCheck.NONE, 2L * plan.maxBytes());
-  }
-
   /** Reads new records of a partition once, up to an offset. Blocks, and returns false if the read must be retried. */
   boolean admit(TopicImage topic, int partition, long lastOffset) {
     Round round = new Round();
-    read(topic, null, round, QueueStore.uncommitted(store.run((_, now) -> {
+    reader.read(topic, null, round, QueueStore.uncommitted(store.run((_, now) -> {
       cache.evict(now);
       return cache.planAdmissionUpTo(partition, lastOffset);
     })));
@@ -377,82 +349,8 @@ final class Receivers {
     if (copies == null) {
       store.change((state, _) -> state.forgetCopies());
     } else {
-      read(copies.topic(), copies.verifier(), round, plan);
+      reader.read(copies.topic(), copies.verifier(), round, plan);
     }
-  }
-
-  /** @param verifier null unless the plan is for copies */
-  private void read(TopicImage topic, @Nullable LetterVerifier verifier, Round round, ReadAhead.Plan wanted) {
-    ReadAhead.Plan plan = filter.withoutBackoffs(wanted);
-    if (plan.offsets().size() < wanted.offsets().size()) {
-      round.filterDeferred = true;
-      round.unavailable = true;
-    }
-    if (plan.offsets().isEmpty()) {
-      return;
-    }
-    try (HeldMemory held = services.openRead()) {
-      TopicReadResult result;
-      try {
-        result = services.records().readNow(command(topic, plan), held);
-      } catch (OttlaException e) {
-        round.unavailable = true;
-        round.failed(e);
-        return;
-      }
-      round.failed(result.remoteFailure());
-      round.unavailable |= !result.unavailable().isEmpty();
-      Map<Integer, List<Record>> found = new HashMap<>();
-      result.records()
-          .forEach(part -> found.computeIfAbsent(part.partition(), _ -> new ArrayList<>()).addAll(part.records()));
-      if (verifier != null) {
-        found.forEach((partition, records) -> records.removeIf(record -> !verifier.isCopy(partition, record)));
-      }
-      QueueFilter.Evaluation tested = filter.evaluate(store.definition(), verifier == null ? result.records()
-          : found.entrySet().stream().map(one -> new PartitionRecords(one.getKey(), one.getValue())).toList(),
-          verifier != null, held);
-      if (tested.deferred()) {
-        round.filterDeferred = true;
-        round.unavailable = true;
-        // The next read omits the deferred partitions, and so reaches the others.
-        round.progress = true;
-        if (round.sweeps) {
-          filter.sweepSoon();
-        }
-      }
-      // A leader of an earlier version returns transaction markers in the same form as compacted records.
-      MetadataImage image = services.view().image();
-      boolean countsGaps = image.level() >= MetadataLevel.RELEASE_0_3 || image.settings(topic).compacts();
-      store.change((state, now) -> {
-        for (ReadPosition position : result.next()) {
-          int number = verifier == null ? position.partition() : Copies.partitionOf(position.partition());
-          long next = ((OffsetSpec.At) position.from()).offset();
-          boolean progress = result.lost() == null
-              ? cache.apply(plan, number, found.getOrDefault(position.partition(), List.of()), next,
-                  tested.of(position.partition()),
-                  (from, to) -> countsGaps ? to - from - result.hidden().count(number, from, to) : 0, now)
-              : moveIntoRange(state, plan, number, next);
-          round.progress |= progress;
-          round.admitted |= progress && plan.admits();
-        }
-        if (verifier == null) {
-          result.records().forEach(part -> ShareScope.markBatches(state, part.partition(), part.records()));
-        }
-        // A read for a former filter is discarded, which must not look like the end of the topic.
-        round.progress |= !Objects.equals(tested.filter(), state.definition().settings().filter());
-      });
-    }
-  }
-
-  /** Follows a read that has moved a position which was outside its partition's log. */
-  private boolean moveIntoRange(QueueState state, ReadAhead.Plan plan, int number, long next) {
-    long planned = Objects.requireNonNull(plan.offsets().get(number));
-    if (plan.generation() == state.definition().generation() && next > planned) {
-      state.partition(number).trim(next);
-    } else if (plan.generation() == state.definition().generation() && next < planned) {
-      state.partition(number).truncate(next);
-    }
-    return true;
   }
 
   /** Fails all open requests. The store must be closed. */

@@ -172,9 +172,11 @@ final class RunningQueue {
       }
       counts = counts.plus(state.copyCounts());
       List<KeyBacklog> backlogs = KeyBacklog.of(state, now);
+      String letterError = state.hasDying() ? deadLetters.error() : null;
       return new QueueCall.Status(counts, positions, unavailable, state.lastFailure(),
-          counts.dying() == 0 ? null : deadLetters.error(), state.isRestoring(),
-          push == null ? null : push.throttledUntilMs(now), state.isHeld(), backlogs.isEmpty() ? null : backlogs);
+          letterError != null ? letterError : state.unreadable().deadLetterError(), state.isRestoring(),
+          push == null ? null : push.throttledUntilMs(now), state.isHeld(), backlogs.isEmpty() ? null : backlogs,
+          state.unreadable().error());
     }));
   }
 

@@ -15,6 +15,7 @@ import io.ottla.broker.records.fetch.TopicReadCommand;
 import io.ottla.broker.records.fetch.TopicReadResult;
 import io.ottla.broker.records.produce.ProduceCommand;
 import io.ottla.broker.records.produce.ProduceGuard;
+import io.ottla.broker.records.produce.ProduceGuard;
 import io.ottla.broker.records.produce.RecordResult;
 import io.ottla.broker.security.Access;
 import io.ottla.broker.security.AccessCheck;
@@ -150,6 +151,12 @@ public final class AuthorizedRecords implements RecordGateway {
     public boolean isClientGone() {
       return context.transport().isClientGone();
     }
+  }
+
+  @Override
+  public boolean isWritten(String topic, ProduceGuard.IdempotencyKey key) {
+    require(WRITE, topic);
+    return records.isWritten(topic, key);
   }
 
   @Override

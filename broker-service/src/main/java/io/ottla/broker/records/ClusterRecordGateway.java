@@ -19,6 +19,7 @@ import io.ottla.broker.records.fetch.RecordPage;
 import io.ottla.broker.records.fetch.TopicRead;
 import io.ottla.broker.records.fetch.TopicReadCommand;
 import io.ottla.broker.records.fetch.TopicReadResult;
+import io.ottla.broker.records.produce.Acks;
 import io.ottla.broker.records.produce.BatchSender;
 import io.ottla.broker.records.produce.EncodedRecords;
 import io.ottla.broker.records.produce.GuardedRequest;
@@ -27,6 +28,7 @@ import io.ottla.broker.records.produce.KeyChanges;
 import io.ottla.broker.records.produce.MovableKeys;
 import io.ottla.broker.records.produce.PartitionBatcher;
 import io.ottla.broker.records.produce.ProduceCommand;
+import io.ottla.broker.records.produce.ProduceGuard;
 import io.ottla.broker.records.produce.ProducePath;
 import io.ottla.broker.records.produce.ProduceRequest;
 import io.ottla.broker.records.produce.ProduceRules;
@@ -75,6 +77,7 @@ import org.jspecify.annotations.Nullable;
  * ({@link InFlightBatch}). Thread-safe; methods block.
  */
 public final class ClusterRecordGateway implements RecordGateway {
+  private static final int KEY_LOOKUP_MS = 10_000;
   /** How often a read whose offset is beyond the log end is retried while it waits for the log to reach that offset. */
   private static final long BEYOND_END_POLL_MS = 50;
   private static final int NO_LEADER_EPOCH = -1;
@@ -185,6 +188,14 @@ public final class ClusterRecordGateway implements RecordGateway {
         ? SchemaCheck.countingRejections(schemas.topicSchemas(), command,
             () -> new TopicLog(image, topic, memory).write(command, EncodedRecords.unchanged(command.records()), fence))
         : write(command, fence, _ -> SchemaCheck.PASSED, image, topic, memory);
+  }
+
+  @Override
+  public boolean isWritten(String topic, ProduceGuard.IdempotencyKey key) {
+    MetadataImage image = view.image();
+    ProduceCommand lookup = new ProduceCommand(topic, List.of(), Acks.ALL, KEY_LOOKUP_MS, Validation.WITHOUT_SCHEMA)
+        .guardedBy(new ProduceGuard(key, null));
+    return guarded(lookup, null, image, ProduceRules.writableTopic(image, topic)).isWritten();
   }
 
   private List<RecordResult> write(ProduceCommand command, @Nullable KeyFence fence,

@@ -9,6 +9,7 @@ import io.ottla.broker.records.fetch.ReadResult;
 import io.ottla.broker.records.fetch.TopicReadCommand;
 import io.ottla.broker.records.fetch.TopicReadResult;
 import io.ottla.broker.records.produce.ProduceCommand;
+import io.ottla.broker.records.produce.ProduceGuard;
 import io.ottla.broker.records.produce.RecordResult;
 import io.ottla.broker.security.AccessCheck;
 import io.ottla.common.error.OttlaException;
@@ -31,6 +32,13 @@ public interface RecordGateway {
    * @throws io.ottla.common.error.OttlaException if the topic is unknown or no memory is available; nothing was written
    */
   List<RecordResult> produce(ProduceCommand command, HeldMemory memory);
+
+  /**
+   * Returns whether any partition has committed records of a request with this key, within the idempotency window.
+   *
+   * @throws io.ottla.common.error.OttlaException if the result depends on a leader that does not report it
+   */
+  boolean isWritten(String topic, ProduceGuard.IdempotencyKey key);
 
   /**
    * Reads committed records from one partition, and waits up to the command's timeout for the first record. An empty

@@ -26,7 +26,8 @@ import java.util.function.UnaryOperator;
 /**
  * A seeded simulation of redrives on the production coordinator. Workers reject many jobs, retention removes every
  * original that has a dead letter, and another producer replays and alters the dead letters. The faults are failovers
- * that lose any uncommitted suffix, redrives with an unknown outcome, and dead letters that are written late.
+ * that lose any uncommitted suffix, redrives with an unknown outcome, dead letters that are written late, and ranges
+ * of offsets that the bucket does not deliver.
  */
 final class RedriveSim {
   private static final int STEPS = 400;
@@ -87,7 +88,7 @@ final class RedriveSim {
 
   Summary run() {
     for (int step = 0; step < STEPS; step++) {
-      switch (random.nextInt(20)) {
+      switch (random.nextInt(21)) {
         case 0 -> produce();
         case 1, 2, 3 -> receive();
         case 4, 5, 6, 7 -> work();
@@ -97,6 +98,7 @@ final class RedriveSim {
         case 14 -> redrive();
         case 15 -> arrive();
         case 16 -> failOver();
+        case 17 -> changeUnreadableRange();
         default -> {
           broker.timeMs += random.nextInt(1_500);
           broker.round();
@@ -112,6 +114,15 @@ final class RedriveSim {
       throw new AssertionError(violations.getFirst());
     }
     return new Summary(copiesDelivered, forgeries);
+  }
+
+  private void changeUnreadableRange() {
+    String failing = random.nextInt(4) == 0 ? SimTopics.DEAD : SimTopics.WORK;
+    int end = random.nextBoolean() ? 0 : random.nextInt(jobs.size() / 2 + 1);
+    int start = random.nextBoolean() ? 0 : random.nextInt(end + 1);
+    ErrorCode error = random.nextBoolean() ? ErrorCode.REMOTE_OBJECT_CORRUPT : ErrorCode.REMOTE_STORAGE_UNAVAILABLE;
+    broker.topics.readFault =
+        (topic, _, offset) -> topic.equals(failing) && offset >= start && offset < end ? error : null;
   }
 
   private void check(boolean holds, String violation) {
@@ -241,6 +252,7 @@ final class RedriveSim {
   /** Delivers everything that is left. A job whose acknowledgement was uncertain may appear once more. */
   private void drain() {
     faults = false;
+    broker.topics.readFault = SimTopics.ReadFault.NONE;
     held.clear();
     for (int round = 0; round < 4; round++) {
       broker.timeMs += 20_000;

@@ -13,19 +13,25 @@ import io.ottla.broker.records.fetch.ReadResult;
 import io.ottla.broker.records.fetch.TopicReadCommand;
 import io.ottla.broker.records.fetch.TopicReadResult;
 import io.ottla.broker.records.produce.ProduceCommand;
+import io.ottla.broker.records.produce.ProduceGuard;
 import io.ottla.broker.records.produce.ProducerRecord;
 import io.ottla.broker.records.produce.RecordResult;
 import io.ottla.common.error.ErrorCode;
+import io.ottla.common.error.OttlaException;
 import io.ottla.common.memory.HeldMemory;
 import io.ottla.common.record.Header;
 import io.ottla.common.record.Record;
 import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.HashSet;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.NavigableMap;
 import java.util.NavigableSet;
 import java.util.Objects;
+import java.util.SequencedMap;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
@@ -40,10 +46,19 @@ public final class SimTopics implements RecordGateway {
 
   /** Executes the produce requests for dead letters. */
   public Function<ProduceCommand, RecordResult> producer = this::store;
-  /** The errors with which the reads of a partition of the queue's topic fail. */
-  final Map<Integer, ErrorCode> readErrors = new HashMap<>();
+  /** Returns the error with which a read fails at an offset, or null. */
+  ReadFault readFault = ReadFault.NONE;
+  int failedReads;
+  private final Set<ProduceGuard.Identity> writtenKeys = new HashSet<>();
   private final Map<String, Partition> partitions = new HashMap<>();
   private final List<CompletableFuture<Object>> readers = new ArrayList<>();
+
+  interface ReadFault {
+    ReadFault NONE = (_, _, _) -> null;
+
+    @Nullable
+    ErrorCode at(String topic, int partition, long offset);
+  }
 
   private static final class Partition {
     final NavigableMap<Long, Record> records = new TreeMap<>();
@@ -115,6 +130,7 @@ public final class SimTopics implements RecordGateway {
   }
 
   private RecordResult store(ProduceCommand command) {
+    writtenKeys.add(Objects.requireNonNull(command.guard()).identity());
     ProducerRecord letter = command.records().getFirst();
     long timestamp = Objects.requireNonNull(letter.timestamp());
     int number = Objects.requireNonNullElse(letter.partition(), 0);
@@ -122,11 +138,21 @@ public final class SimTopics implements RecordGateway {
     return new RecordResult.Written(number, append(command.topic(), number, record).offset(), timestamp);
   }
 
-  private void requireReadable(String topic, int partition) {
-    ErrorCode error = readErrors.get(partition);
-    if (error != null && topic.equals(WORK)) {
-      throw error.exception("The records are in tiered storage.");
-    }
+  private @Nullable OttlaException failure(String topic, int partition, long offset) {
+    ErrorCode error = offset < partition(topic, partition).start ? null : readFault.at(topic, partition, offset);
+    failedReads += error == null ? 0 : 1;
+    return error == null ? null : error.exception("The records are in tiered storage.");
+  }
+
+  /** Reads up to the first unreadable record. */
+  private List<Record> readable(String topic, int number, long from, int maxRecords) {
+    return partition(topic, number).read(from, maxRecords).stream()
+        .takeWhile(record -> readFault.at(topic, number, record.offset()) == null).toList();
+  }
+
+  @Override
+  public boolean isWritten(String topic, ProduceGuard.IdempotencyKey key) {
+    return writtenKeys.contains(key);
   }
 
   @Override
@@ -136,10 +162,13 @@ public final class SimTopics implements RecordGateway {
 
   @Override
   public ReadResult read(ReadCommand command, HeldMemory memory) {
-    requireReadable(command.topic(), command.partition());
     Partition partition = partition(command.topic(), command.partition());
     long from = ((OffsetSpec.At) command.from()).offset();
-    List<Record> found = partition.read(from, command.maxRecords());
+    OttlaException failure = failure(command.topic(), command.partition(), from);
+    if (failure != null) {
+      throw failure;
+    }
+    List<Record> found = readable(command.topic(), command.partition(), from, command.maxRecords());
     return new ReadResult(found, partition.after(from, found), new PartitionOffsets(partition.start, partition.end),
         Objects.requireNonNull(command.topicId()));
   }
@@ -149,9 +178,9 @@ public final class SimTopics implements RecordGateway {
     List<PartitionRecords> records = new ArrayList<>();
     List<ReadPosition> next = new ArrayList<>();
     HiddenOffsets hidden = new HiddenOffsets();
+    SequencedMap<Integer, OttlaException> failures = new LinkedHashMap<>();
     int left = command.maxRecords();
     for (ReadPosition position : command.positions()) {
-      requireReadable(command.topic(), position.partition());
       Partition partition = partition(command.topic(), position.partition());
       long from = ((OffsetSpec.At) position.from()).offset();
       if (from < partition.start) {
@@ -159,13 +188,25 @@ public final class SimTopics implements RecordGateway {
             List.of(new ReadPosition(position.partition(), new OffsetSpec.At(partition.start))), List.of(),
             ErrorCode.OFFSET_TRIMMED.exception("Offset " + from + " was removed."));
       }
-      List<Record> found = partition.read(from, left);
+      OttlaException failure = failure(command.topic(), position.partition(), from);
+      if (failure != null) {
+        failures.put(position.partition(), failure);
+        next.add(position);
+        continue;
+      }
+      List<Record> found = readable(command.topic(), position.partition(), from, left);
       left -= found.size();
       partition.hidden.tailSet(from).forEach(offset -> hidden.add(position.partition(), offset, offset + 1));
       records.add(new PartitionRecords(position.partition(), found));
       next.add(new ReadPosition(position.partition(), new OffsetSpec.At(partition.after(from, found))));
     }
-    return new TopicReadResult(Objects.requireNonNull(command.topicId()), records, next, List.of(), null, hidden, null);
+    if (!failures.isEmpty() && failures.size() == command.positions().size()) {
+      throw failures.firstEntry().getValue();
+    }
+    List<Integer> unavailable = List.copyOf(failures.keySet());
+    failures.values().removeIf(failure -> !failure.code().isRemoteFailure());
+    return new TopicReadResult(Objects.requireNonNull(command.topicId()), records, next, unavailable, null, hidden,
+        failures);
   }
 
   @Override

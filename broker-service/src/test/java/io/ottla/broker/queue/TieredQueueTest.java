@@ -3,31 +3,39 @@ package io.ottla.broker.queue;
 import static io.ottla.broker.queue.core.Settlement.Action.ACK;
 import static io.ottla.broker.queue.core.Settlement.Action.REJECT;
 import static io.ottla.broker.queue.core.Settlement.Action.RELEASE;
+import static io.ottla.common.error.ErrorCode.REMOTE_OBJECT_CORRUPT;
+import static io.ottla.common.error.ErrorCode.REMOTE_STORAGE_UNAVAILABLE;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.ottla.broker.queue.core.Message;
 import io.ottla.broker.queue.core.QueueRules;
+import io.ottla.broker.queue.core.RecordAction;
 import io.ottla.broker.queue.core.ReplayWindow;
 import io.ottla.broker.queue.core.Settlement;
 import io.ottla.broker.records.produce.ProduceCommand;
-import io.ottla.broker.records.produce.ProducerRecord;
 import io.ottla.broker.records.produce.RecordResult;
 import io.ottla.common.error.ErrorCode;
 import io.ottla.common.error.OttlaException;
+import io.ottla.common.metadata.queue.QueueSettings;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
-import java.util.function.UnaryOperator;
+import java.util.function.LongPredicate;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Tests a queue whose records the bucket does not deliver, on the real coordinator. */
 class TieredQueueTest {
-  private final RedriveFixture queue = new RedriveFixture(new QueueRules(), UnaryOperator.identity());
+  private RedriveFixture queue = queue(RedriveFixture.SETTINGS);
+
+  private static RedriveFixture queue(QueueSettings settings) {
+    return new RedriveFixture(new QueueRules(), new SimSignatures(), one -> one.with(settings, null));
+  }
 
   private void pass(int seconds) {
     for (int i = 0; i < seconds; i++) {
@@ -36,98 +44,282 @@ class TieredQueueTest {
     }
   }
 
+  /** Makes offsets of partition 0 unreadable, and lets the cache expire. */
+  private void fail(ErrorCode error, LongPredicate offsets) {
+    queue.topics.readFault = (topic, partition,
+        offset) -> topic.equals(SimTopics.WORK) && partition == 0 && offsets.test(offset) ? error : null;
+    pass(2);
+  }
+
+  /** Ends the fault, and waits for the longest back-off. */
+  private void repair() {
+    queue.topics.readFault = SimTopics.ReadFault.NONE;
+    pass(11);
+  }
+
+  private List<Message> lease(int count, String prefix) {
+    IntStream.range(0, count).forEach(i -> queue.produce(0, prefix + i));
+    return queue.receive();
+  }
+
+  private CompletableFuture<QueueCall.Received> poll() {
+    CompletableFuture<QueueCall.Received> response =
+        queue.send(new QueueCall.Receive(queue.queue(), queue.newId(), 1_000, 1 << 20, 0, 0, 1, List.of()));
+    while (!response.isDone()) {
+      pass(1);
+    }
+    return response;
+  }
+
+  /** Acknowledges records until a request gets none, and returns them. */
+  private List<Message> work() {
+    List<Message> all = new ArrayList<>();
+    for (var next = poll(); !next.isCompletedExceptionally() && all.addAll(next.resultNow().messages());) {
+      queue.settle(next.resultNow().messages(), ACK, 0);
+      next = poll();
+    }
+    return all;
+  }
+
+  private static List<Long> offsets(List<Message> messages) {
+    return messages.stream().map(one -> one.record().offset()).toList();
+  }
+
+  private void reject(List<Message> messages) {
+    var _ = queue.send(new QueueCall.Settle(queue.queue(), messages.stream().map(Message::lease).toList(),
+        new Settlement(REJECT, Settlement.DEFAULT, "")));
+  }
+
   private int letters() {
     return queue.topics.records(SimTopics.DEAD, 0).size() + queue.topics.records(SimTopics.DEAD, 1).size();
+  }
+
+  private QueueCall.Status status() {
+    return queue.send(new QueueCall.Describe(queue.queue())).resultNow();
+  }
+
+  private RecordAction.Result cancel(long offset) {
+    return queue.send(new QueueCall.ChangeRecord(queue.queue(), RecordAction.CANCEL,
+        new QueueCall.RecordPosition(0, offset))).resultNow().result();
+  }
+
+  @ParameterizedTest
+  @EnumSource(names = {"REMOTE_OBJECT_CORRUPT", "REMOTE_STORAGE_UNAVAILABLE"})
+  void anUnreadableRetryHoldsBackNoOtherRecordAndCountsAsNeitherDeliveryNorLoss(ErrorCode error) {
+    queue.settle(lease(3, "old"), RELEASE, 0);
+    fail(error, offset -> offset == 0);
+    queue.produce(0, "new");
+    assertThat(offsets(work())).containsExactlyInAnyOrder(1L, 2L, 3L);
+    assertThat(poll().exceptionNow()).isInstanceOfSatisfying(OttlaException.class,
+        failure -> assertThat(failure.code()).isEqualTo(REMOTE_STORAGE_UNAVAILABLE));
+    assertThat(status().readError()).contains("offset 0 of partition 0", "tiered storage");
+    assertThat(status().positions()).startsWith(0L);
+    assertThat(queue.counts().available()).isOne();
+
+    queue.failOver();
+    queue.produce(0, "newer");
+    assertThat(offsets(work())).containsExactly(4L);
+    repair();
+    assertThat(status().readError()).isNull();
+    assertThat(work()).extracting(Message::deliveryCount).containsExactly(2);
+    assertThat(queue.counts().lost()).isZero();
+  }
+
+  @Test
+  void manyUnreadableRecordsNeedFewReadsAndAreRetriedWithBackOff() {
+    queue.settle(lease(3_000, "old"), RELEASE, 0);
+    fail(REMOTE_STORAGE_UNAVAILABLE, offset -> offset < 2_000);
+    assertThat(work()).hasSize(1_000);
+    assertThat(queue.topics.failedReads).isLessThan(50);
+    pass(60);
+    queue.topics.failedReads = 0;
+    pass(60);
+    assertThat(queue.topics.failedReads).isBetween(6, 24);
+    repair();
+    assertThat(work()).hasSize(2_000);
+  }
+
+  @Test
+  void readableRecordsBetweenTwoCorruptObjectsAreDelivered() {
+    queue.settle(lease(1_000, "old"), RELEASE, 0);
+    fail(REMOTE_OBJECT_CORRUPT, offset -> offset != 600 && offset != 601);
+    List<Message> delivered = work();
+    pass(30);
+    delivered.addAll(work());
+    assertThat(offsets(delivered)).containsExactly(600L, 601L);
+  }
+
+  @Test
+  void aPartitionWithoutALeaderDoesNotHideAnUnreadableRecord() {
+    queue.produce(1, "old");
+    queue.settle(lease(1, "old"), RELEASE, 0);
+    queue.topics.readFault = (_, partition,
+        offset) -> partition == 0 ? ErrorCode.LEADER_NOT_AVAILABLE : offset == 0 ? REMOTE_OBJECT_CORRUPT : null;
+    pass(2);
+    queue.produce(1, "new");
+    assertThat(offsets(work())).containsExactly(1L);
+  }
+
+  @Test
+  void anOrderedQueueHoldsBackOnlyTheKeyOfAnUnreadableRecord() {
+    queue = queue(new QueueSettings(10_000, 3, List.of(0L), SimTopics.DEAD, 100, true, null));
+    queue.settle(lease(1, "key"), RELEASE, 0);
+    fail(REMOTE_OBJECT_CORRUPT, offset -> offset == 0);
+    List.of("key0", "other", "other").forEach(key -> queue.produce(0, key));
+    assertThat(offsets(work())).containsExactly(2L, 3L);
+    queue.failOver();
+    assertThat(work()).isEmpty();
+    repair();
+    assertThat(offsets(work())).containsExactly(0L, 1L);
+  }
+
+  @Test
+  void aQueueWaitsForUnreadableNewRecords() {
+    fail(REMOTE_OBJECT_CORRUPT, offset -> offset == 0);
+    queue.produce(0, "old");
+    queue.produce(0, "new");
+    assertThat(poll()).isCompletedExceptionally();
+    assertThat(status().readError()).contains("offset 0 of partition 0");
+    repair();
+    assertThat(offsets(work())).containsExactly(0L, 1L);
+    assertThat(status().readError()).isNull();
+  }
+
+  @Test
+  void anUnreadableRedrivenCopyHoldsBackNoOtherCopy() {
+    reject(lease(6, "old"));
+    queue.trim(SimTopics.WORK);
+    assertThat(queue.redrive().redriven()).isEqualTo(6);
+    queue.topics.readFault =
+        (topic, _, offset) -> topic.equals(SimTopics.DEAD) && offset == 0 ? REMOTE_OBJECT_CORRUPT : null;
+    assertThat(work()).hasSize(4);
+    assertThat(status().readError()).contains("copy at offset 0");
+    repair();
+    assertThat(work()).hasSize(2);
+  }
+
+  enum WayOut {
+    CANCEL,
+    SEEK,
+    DELETE
+  }
+
+  @ParameterizedTest
+  @EnumSource
+  void anOperatorCanRemoveAnUnreadableRetryAndAnUnreadableDeadRecord(WayOut way) {
+    List<Message> old = lease(2, "old");
+    queue.settle(old.subList(0, 1), RELEASE, 0);
+    fail(REMOTE_OBJECT_CORRUPT, offset -> offset < 2);
+    reject(old.subList(1, 2));
+    assertThat(work()).isEmpty();
+    switch (way) {
+      case CANCEL -> assertThat(List.of(cancel(0), cancel(1))).containsOnly(RecordAction.Result.DONE);
+      case SEEK -> queue.broker.put(queue.definition().repositioning(List.of(2L)));
+      case DELETE -> queue.topics.trim(SimTopics.WORK, 0, 2);
+    }
+    pass(11);
+    assertThat(poll().resultNow().messages()).isEmpty();
+    assertThat(status().readError()).isNull();
+    assertThat(status().positions()).startsWith(2L);
+    assertThat(queue.counts().lost()).isEqualTo(way == WayOut.DELETE ? 2 : 0);
+    assertThat(letters()).isZero();
   }
 
   @ParameterizedTest
   @EnumSource(names = {"REMOTE_OBJECT_CORRUPT", "REMOTE_STORAGE_UNAVAILABLE"})
   void unreadableDeadRecordsDelayNoOtherLetterAndAreCopiedLater(ErrorCode error) {
-    int unreadable = ReplayWindow.BATCH_SIZE + 1;
-    IntStream.range(0, unreadable).forEach(i -> queue.produce(0, "old" + i));
-    List<Message> old = queue.receive();
-    queue.produce(1, "new");
-    List<Message> recent = queue.receive();
-    queue.topics.readErrors.put(0, error);
-    var _ = queue.send(reject(old));
-    pass(2);
-    var _ = queue.send(reject(recent));
+    int unreadable = 10 * ReplayWindow.BATCH_SIZE + 1;
+    List<Message> all = lease(unreadable + 1, "old");
+    fail(error, offset -> offset < unreadable);
+    reject(all);
     pass(2);
     assertThat(letters()).isEqualTo(1);
     assertThat(queue.counts().dying()).isEqualTo(unreadable);
-    assertThat(queue.counts().lost()).isZero();
+    assertThat(status().deadLetterError()).contains("offset 0 of partition 0");
+    assertThat(poll().resultNow().messages()).isEmpty();
 
     queue.failOver();
-    queue.topics.readErrors.clear();
-    pass(2);
-    assertThat(letters()).isEqualTo(unreadable + 1);
-    assertThat(queue.redrive()).isEqualTo(new QueueCall.Redriven(unreadable + 1, 0, false, 0));
-    assertThat(queue.drain(ACK)).hasSize(unreadable + 1).doesNotHaveDuplicates();
-  }
-
-  @Test
-  void aLetterWhoseWriteIsInDoubtKeepsItsSerialNumberAfterAFailover() {
-    Function<ProduceCommand, RecordResult> store = queue.topics.producer;
-    List<ProducerRecord> attempts = new ArrayList<>();
-    queue.produce(0, "old");
-    List<Message> old = queue.receive();
-    queue.produce(1, "new");
-    List<Message> recent = queue.receive();
-    queue.topics.producer = command -> {
-      attempts.addAll(command.records());
-      throw ErrorCode.INDETERMINATE.exception("The response was lost.");
-    };
-    var _ = queue.send(reject(old));
-    queue.topics.readErrors.put(0, ErrorCode.REMOTE_STORAGE_UNAVAILABLE);
-    queue.topics.producer = store;
-    queue.failOver();
-    var _ = queue.send(reject(recent));
-    pass(3);
-    assertThat(letters()).isZero();
-
-    queue.topics.readErrors.clear();
+    reject(lease(1, "new"));
     pass(2);
     assertThat(letters()).isEqualTo(2);
-    // An idempotency key detects the retry only in the partition of the first attempt, which the serial number selects.
-    assertThat(queue.topics.records(SimTopics.DEAD, Objects.requireNonNull(attempts.getFirst().partition())))
-        .anyMatch(letter -> RedriveFixture.text(letter.value()).equals("old"));
+    repair();
+    assertThat(letters()).isEqualTo(unreadable + 2);
+    assertThat(queue.counts().lost()).isZero();
+    assertThat(queue.redrive()).isEqualTo(new QueueCall.Redriven(unreadable + 2, 0, false, 0));
+    assertThat(queue.drain(ACK)).hasSize(unreadable + 2).doesNotHaveDuplicates();
   }
 
   @Test
-  void anUnreadableRecordWhoseLetterWasNeverSentDelaysNoOtherLetterAfterAFailover() {
-    queue.produce(0, "old");
-    List<Message> old = queue.receive();
-    queue.produce(1, "new");
-    List<Message> recent = queue.receive();
-    queue.topics.readErrors.put(0, ErrorCode.REMOTE_OBJECT_CORRUPT);
-    var _ = queue.send(reject(old));
-    pass(2);
-    queue.failOver();
-    var _ = queue.send(reject(recent));
-    pass(2);
-    assertThat(letters()).isEqualTo(1);
+  void anUnreadableDeadRecordTakesNoLeaseFromOtherRecords() {
+    queue = queue(new QueueSettings(10_000, 3, List.of(0L), SimTopics.DEAD, 1));
+    List<Message> old = lease(1, "old");
+    fail(REMOTE_OBJECT_CORRUPT, offset -> offset == 0);
+    reject(old);
+    queue.produce(0, "new");
+    assertThat(offsets(work())).containsExactly(1L);
+
+    queue.broker.put(queue.definition().with(new QueueSettings(10_000, 3, List.of(0L), null, 1), null));
+    pass(1);
+    assertThat(queue.counts().dying()).isZero();
   }
 
-  private QueueCall.Settle reject(List<Message> messages) {
-    return new QueueCall.Settle(queue.queue(), messages.stream().map(Message::lease).toList(),
-        new Settlement(REJECT, Settlement.DEFAULT, ""));
+  /** Rejects an old record, whose letter has an unknown outcome, and then a new one at the next coordinator. */
+  private ProduceCommand failOverInDoubt(boolean written) {
+    Function<ProduceCommand, RecordResult> store = queue.topics.producer;
+    List<ProduceCommand> attempts = new ArrayList<>();
+    queue.topics.producer = command -> {
+      attempts.add(command);
+      var _ = written ? store.apply(command) : null;
+      throw ErrorCode.INDETERMINATE.exception("The response was lost.");
+    };
+    reject(lease(1, "old"));
+    queue.topics.producer = store;
+    queue.topics.readFault = (topic, partition,
+        offset) -> topic.equals(SimTopics.WORK) && partition == 0 && offset == 0 ? REMOTE_OBJECT_CORRUPT : null;
+    queue.failOver();
+    reject(lease(1, "new"));
+    return attempts.getFirst();
+  }
+
+  @Test
+  void anUnreadableRecordWhoseLetterWasWrittenBeforeAFailoverIsSettled() {
+    failOverInDoubt(true);
+    pass(2);
+    assertThat(queue.counts().dying()).isZero();
+    repair();
+    assertThat(letters()).isEqualTo(2);
+    assertThat(queue.redrive()).isEqualTo(new QueueCall.Redriven(2, 0, false, 0));
   }
 
   @ParameterizedTest
-  @EnumSource(names = {"REMOTE_OBJECT_CORRUPT", "REMOTE_STORAGE_UNAVAILABLE"})
-  void aRetryThatCannotBeReadFailsTheRequestAndCountsAsNeitherDeliveryNorLoss(ErrorCode error) {
-    queue.produce(0, "old");
-    queue.settle(queue.receive(), RELEASE, 0);
-    queue.topics.readErrors.put(0, error);
-    pass(2);
-    CompletableFuture<QueueCall.Received> response =
-        queue.send(new QueueCall.Receive(queue.queue(), queue.newId(), 1, 1_000, 0, 0, 1, List.of()));
-    pass(6);
-    assertThat(response.exceptionNow()).isInstanceOfSatisfying(OttlaException.class,
-        failure -> assertThat(failure.code()).isEqualTo(ErrorCode.REMOTE_STORAGE_UNAVAILABLE));
+  @ValueSource(booleans = {false, true})
+  void laterLettersWaitOnlyUntilAWriteInDoubtHasArrivedOrTimedOut(boolean arrives) {
+    ProduceCommand attempt = failOverInDoubt(false);
+    pass(20);
+    assertThat(letters()).isZero();
+    var _ = arrives ? queue.topics.producer.apply(attempt) : null;
+    pass(12);
+    assertThat(letters()).isEqualTo(arrives ? 2 : 1);
 
-    queue.topics.readErrors.clear();
-    assertThat(queue.receive()).extracting(Message::deliveryCount).containsExactly(2);
-    assertThat(queue.counts().lost()).isZero();
+    queue.failOver();
+    repair();
+    assertThat(letters()).isEqualTo(2);
+    assertThat(queue.redrive()).isEqualTo(new QueueCall.Redriven(2, 0, false, 0));
+  }
+
+  @Test
+  void aWriteThatArrivesAfterLaterLettersDoesNotSuppressTheLetterThatARedriveAccepts() {
+    ProduceCommand attempt = failOverInDoubt(false);
+    pass(32);
+    Function<ProduceCommand, RecordResult> store = queue.topics.producer;
+    var _ = store.apply(attempt);
+    queue.topics.producer =
+        command -> Objects.equals(attempt.guard(), command.guard()) ? new RecordResult.Written(0, 0, 0)
+            : store.apply(command);
+    queue.failOver();
+    repair();
+    assertThat(letters()).isEqualTo(3);
+    queue.redrive();
+    assertThat(queue.drain(ACK)).containsExactlyInAnyOrder("old0", "new0");
   }
 }

@@ -115,6 +115,19 @@ class GuardedProduceTest {
   }
 
   @Test
+  void aLookupFindsAKeyInAnyPartitionAndWritesNothing() {
+    ProduceGuard.IdempotencyKey key = new ProduceGuard.IdempotencyKey("k", 1);
+    assertThat(broker.gateway().isWritten(TOPIC, key)).isFalse();
+    assertThat(places(produce(KEY, List.of(record(1, null, "v"))))).containsExactly("1@0");
+    assertThat(broker.gateway().isWritten(TOPIC, key)).isTrue();
+    ProduceGuard.IdempotencyKey routed = new ProduceGuard.IdempotencyKey("routed", 1);
+    assertThat(broker.gateway().isWritten(TOPIC, routed)).isFalse();
+    produce(key("routed"), List.of(record(null, "key", "w")));
+    assertThat(broker.gateway().isWritten(TOPIC, routed)).isTrue();
+    assertThat(broker.values()).hasSize(2);
+  }
+
+  @Test
   void recordsWithoutKeysGoToThePartitionOfTheIdempotencyKey() {
     for (int i = 0; i < 12; i++) {
       List<ProducerRecord> records = List.of(record(null, null, "v" + i));

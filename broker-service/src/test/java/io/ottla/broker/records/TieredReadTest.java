@@ -103,6 +103,7 @@ class TieredReadTest {
       assertThat(page.unavailable()).containsExactly(0);
       assertThat(page.next()).contains(new ReadPosition(0, new OffsetSpec.At(1)));
       assertThat(Objects.requireNonNull(page.remoteFailure()).code()).isEqualTo(ErrorCode.REMOTE_STORAGE_UNAVAILABLE);
+      assertThat(page.remoteFailures()).containsOnlyKeys(0);
       assertThat(read(new OffsetSpec.At(6))).containsExactly(6L);
       assertFails(ErrorCode.REMOTE_STORAGE_UNAVAILABLE, () -> read(new OffsetSpec.At(5)));
     }

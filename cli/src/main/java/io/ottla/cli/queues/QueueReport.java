@@ -98,6 +98,9 @@ final class QueueReport {
     printIfAny(console, description, "filtered", "filtered: settled because they did not match the filter");
     printIfAny(console, description, "cancelled", "cancelled");
     description.path("key_backlogs").forEach(backlog -> console.print(backlog(backlog)));
+    if (description.hasNonNull("read_error")) {
+      console.print("read error: " + printable(description.path("read_error")));
+    }
     JsonNode unavailable = description.path("unavailable_partitions");
     if (!unavailable.isEmpty()) {
       console.print("partitions without a leader: "

@@ -25,6 +25,9 @@ final class EntryIndex {
   private final NavigableSet<Entry> delayed = new TreeSet<>(BY_END);
   private final NavigableSet<Entry> leased = new TreeSet<>(BY_EXPIRY);
   private final NavigableSet<Entry> dying = new TreeSet<>(BY_OFFSET);
+  /** The {@link UnreadableRecords}. Their state is available or dying, but they are in neither of those sets. */
+  private final NavigableSet<Entry> suspended = new TreeSet<>(BY_OFFSET);
+  private int suspendedDying;
   /** The dying records that were never delivered. They count as waiting, so that they take no lease from others. */
   private int dyingUndelivered;
   /** The number of due records that wait for their keys. They are not in {@link #available}. */
@@ -62,12 +65,24 @@ final class EntryIndex {
     return dying;
   }
 
+  NavigableSet<Entry> suspended() {
+    return suspended;
+  }
+
+  int suspendedDying() {
+    return suspendedDying;
+  }
+
+  int suspendedAvailable() {
+    return suspended.size() - suspendedDying;
+  }
+
   int inFlight() {
     return leased.size() + dying.size() - dyingUndelivered;
   }
 
   int waiting() {
-    return available.size() + waitingForKey + delayed.size() + dyingUndelivered;
+    return available.size() + waitingForKey + delayed.size() + dyingUndelivered + suspended.size();
   }
 
   int waitingForKey() {
@@ -82,7 +97,25 @@ final class EntryIndex {
     dyingUndelivered += isDyingUndelivered(entry) ? 1 : 0;
   }
 
+  /** Suspends an entry of {@link #available} or {@link #dying}. */
+  void suspend(Entry entry) {
+    index(entry.state).remove(entry);
+    suspended.add(entry);
+    suspendedDying += entry.state == Entry.State.DYING ? 1 : 0;
+    dyingUndelivered -= isDyingUndelivered(entry) ? 1 : 0;
+  }
+
+  /** Ends the suspension of an entry, if it has one. */
+  void resume(Entry entry) {
+    if (suspended.remove(entry)) {
+      index(entry.state).add(entry);
+      suspendedDying -= entry.state == Entry.State.DYING ? 1 : 0;
+      dyingUndelivered += isDyingUndelivered(entry) ? 1 : 0;
+    }
+  }
+
   void remove(Entry entry) {
+    resume(entry);
     entries.remove(entry.offset);
     if (entry.waitsForKey()) {
       waitingForKey--;
@@ -110,6 +143,7 @@ final class EntryIndex {
   /** Follows a change of {@link Entry#isBlocked}, the only change that needs no removal. */
   void onBlockedChanged(Entry entry) {
     if (entry.waitsForKey()) {
+      resume(entry);
       available.remove(entry);
       waitingForKey++;
     } else if (entry.state == Entry.State.AVAILABLE) {

@@ -6,7 +6,6 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Set;
 import java.util.UUID;
 import org.jspecify.annotations.Nullable;
 
@@ -87,20 +86,15 @@ public final class LetterLedger {
    * only after the current state is committed.
    *
    * @param partitions the partition count of the dead-letter topic
-   * @param postponed the unreadable records whose letters were never sent; a later batch gives them new serial numbers
    */
-  public List<Numbered> nextBatch(int partitions, Set<Lease> postponed) {
-    List<Numbered> rest = rest(postponed);
-    List<DeadRecord> next = rest.isEmpty() ? queue.dying(ReplayWindow.BATCH_SIZE, postponed) : List.of();
+  public List<Numbered> nextBatch(int partitions) {
+    List<Numbered> rest = rest();
+    List<DeadRecord> next = rest.isEmpty() ? queue.dying(ReplayWindow.BATCH_SIZE) : List.of();
     if (next.isEmpty()) {
-      if (rest.isEmpty() && batch.leases().stream().anyMatch(postponed::contains)) {
-        // The next coordinator would have to assume that these letters are written, and delay all later ones.
-        set(new Batch(batch.number(), batch.partitions(), batch.written(), List.of()));
-      }
       return rest;
     }
     set(new Batch(batch.number() + 1, partitions, batch.written(), next.stream().map(DeadRecord::lease).toList()));
-    return rest(postponed);
+    return rest();
   }
 
   /** Returns the leases of the current batch, including those that are already settled. */
@@ -108,11 +102,11 @@ public final class LetterLedger {
     return batch.leases();
   }
 
-  private List<Numbered> rest(Set<Lease> postponed) {
+  private List<Numbered> rest() {
     List<Numbered> rest = new ArrayList<>();
     for (int i = 0; i < batch.leases().size(); i++) {
       DeadRecord dead = queue.dying(batch.leases().get(i));
-      if (dead != null && !postponed.contains(dead.lease())) {
+      if (dead != null) {
         rest.add(new Numbered(dead, batch.number() * ReplayWindow.BATCH_SIZE + i, batch.partitions()));
       }
     }

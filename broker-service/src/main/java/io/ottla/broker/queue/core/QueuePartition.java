@@ -67,18 +67,19 @@ public final class QueuePartition {
 
   /** Returns the lowest offset that is available or leased, or else {@link #next}. */
   long oldestDue() {
-    return entries.leased().stream().mapToLong(entry -> entry.offset)
+    Stream<Entry> suspended = entries.suspended().stream().filter(one -> one.state == Entry.State.AVAILABLE).limit(1);
+    return Stream.concat(entries.leased().stream(), suspended).mapToLong(entry -> entry.offset)
         .reduce(entries.available().isEmpty() ? next : entries.available().first().offset, Math::min);
   }
 
   /** Returns the counts of this partition, given its high watermark. */
   QueueCounts counts(long endOffset) {
-    return new QueueCounts(entries.available().size() + Math.max(0, endOffset - next), entries.leased().size(),
-        entries.delayed().size(), dead,
-        entries.dying().size(), stored.lost(), stored.filtered(), stored.cancelled(), entries.waitingForKey());
+    return new QueueCounts(entries.available().size() + entries.suspendedAvailable() + Math.max(0, endOffset - next),
+        entries.leased().size(), entries.delayed().size(), dead, entries.dying().size() + entries.suspendedDying(),
+        stored.lost(), stored.filtered(), stored.cancelled(), entries.waitingForKey());
   }
 
-  /** Returns how many more records may be leased. A dead record counts until it is copied. */
+  /** Returns how many more records may be leased. A dead record counts until it is copied or suspended. */
   int freeLeases() {
     return Math.max(0, queue.definition().settings().maxInFlight() - entries.inFlight());
   }
@@ -89,6 +90,10 @@ public final class QueuePartition {
 
   Deliveries deliveries() {
     return deliveries;
+  }
+
+  EntryIndex entries() {
+    return entries;
   }
 
   KeyPacing pacing() {
@@ -116,11 +121,12 @@ public final class QueuePartition {
     return entries.dying().stream().map(this::dead);
   }
 
-  /** Returns the dead record of a lease, or null unless it is still to be copied. */
+  /** Returns the dead record of a lease, or null unless it is still to be copied and is not suspended. */
   @Nullable
   DeadRecord dying(long offset, long holder) {
     Entry entry = entries.get(offset);
-    return entry != null && entry.state == Entry.State.DYING && entry.holder == holder ? dead(entry) : null;
+    return entry != null && entry.state == Entry.State.DYING && entry.holder == holder
+        && !entries.suspended().contains(entry) ? dead(entry) : null;
   }
 
   private DeadRecord dead(Entry entry) {

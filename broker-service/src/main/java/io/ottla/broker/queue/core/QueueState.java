@@ -39,6 +39,7 @@ public final class QueueState {
   private final List<StateRecord> trailing = new ArrayList<>();
   private final LetterLedger letters = new LetterLedger(this);
   private final Cancellations cancellations = new Cancellations(this);
+  private final UnreadableRecords unreadable = new UnreadableRecords(this);
   private final KeyOrder order;
   private QueueDefinition definition;
   private RedriveCursor redriveCursor = RedriveCursor.NONE;
@@ -124,6 +125,9 @@ public final class QueueState {
       sought.forEach(QueuePartition::reset);
       order.setEnabled(next.settings().ordered(), partitions.values());
       applyRestarts(previous);
+      if (next.settings().deadLetterTopic() == null) {
+        unreadable.resumeDead();
+      }
       if (filterChanged) {
         List.copyOf(active.values()).forEach(partition -> partition.deliveries().endReturnDelays());
       }
@@ -228,19 +232,14 @@ public final class QueueState {
     return active.values().stream().mapToInt(partition -> partition.unsettled() - partition.waitingForKey()).sum();
   }
 
+  /** Returns whether there are dead records to copy, other than suspended ones. */
   public boolean hasDying() {
-    return dying > 0;
+    return dying > 0 && dying > unreadable.suspendedDying();
   }
 
   /** Returns dead records to copy. The caller may copy them only after the current state is committed. */
   public List<DeadRecord> dying(int max) {
-    return dying(max, Set.of());
-  }
-
-  /** Like {@link #dying(int)}, without the records of some leases. */
-  public List<DeadRecord> dying(int max, Set<Lease> excluded) {
-    return active.values().stream().flatMap(QueuePartition::dying).filter(dead -> !excluded.contains(dead.lease()))
-        .limit(max).toList();
+    return active.values().stream().flatMap(QueuePartition::dying).limit(max).toList();
   }
 
   /** Settles a dead record whose copy is acknowledged, or that is lost because its original is gone. */
@@ -264,11 +263,15 @@ public final class QueueState {
     return result;
   }
 
-  /** Returns the dead record of a lease, or null unless it is still to be copied. */
+  /** Returns the dead record of a lease, or null unless it is still to be copied and is not suspended. */
   @Nullable
   DeadRecord dying(Lease lease) {
     QueuePartition partition = of(lease);
     return partition == null ? null : partition.dying(lease.offset(), lease.holder());
+  }
+
+  public UnreadableRecords unreadable() {
+    return unreadable;
   }
 
   public LetterLedger letters() {

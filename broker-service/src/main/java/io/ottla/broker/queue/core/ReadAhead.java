@@ -5,12 +5,14 @@ import io.ottla.common.record.ObjectSize;
 import io.ottla.common.record.Record;
 import java.util.ArrayList;
 import java.util.Collection;
+import java.util.Collections;
 import java.util.Iterator;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.SequencedMap;
+import java.util.SortedMap;
 import java.util.function.IntPredicate;
 import java.util.function.LongBinaryOperator;
 
@@ -42,7 +44,9 @@ public final class ReadAhead {
   private long readMs;
   private int firstToRead;
   private int lastServed = -1;
+  /** The partitions take turns after a failed read, and always in an ordered queue, whose usual reads are rereads. */
   private int lastReread = -1;
+  private int lastCopies = -1;
   private long nextPollMs = Long.MIN_VALUE;
 
   /**
@@ -145,16 +149,18 @@ public final class ReadAhead {
 
   /** Plans a read of the available records that are not cached, for receivers that want this many records. */
   public Plan planReread(int demand) {
-    // Rereads are an ordered queue's usual reads, so its partitions take turns.
-    int last = queue.order().isEnabled() ? lastReread : -1;
-    List<QueuePartition> partitions = new ArrayList<>(queue.active().subMap(last + 1, Copies.FIRST_PARTITION).values());
-    partitions.addAll(queue.active().headMap(last + 1).values());
-    return planReread(partitions, demand, MAX_RECORDS);
+    return planReread(after(lastReread, queue.active().headMap(Copies.FIRST_PARTITION)), demand, MAX_RECORDS);
+  }
+
+  private static List<QueuePartition> after(int last, SortedMap<Integer, QueuePartition> partitions) {
+    List<QueuePartition> order = new ArrayList<>(partitions.values());
+    Collections.rotate(order, -(int) order.stream().filter(partition -> partition.number() <= last).count());
+    return order;
   }
 
   /** Like {@link #planReread(int)}, for the {@link Copies} in the dead-letter topic. */
   public Plan planCopies(int demand) {
-    return planReread(queue.active().tailMap(Copies.FIRST_PARTITION).values(), demand, MAX_COPIES);
+    return planReread(after(lastCopies, queue.active().tailMap(Copies.FIRST_PARTITION)), demand, MAX_COPIES);
   }
 
   private Plan planReread(Collection<QueuePartition> partitions, int demand, int limit) {
@@ -257,6 +263,28 @@ public final class ReadAhead {
       partition.pacing().onStalled(now);
     }
     return true;
+  }
+
+  /** Follows a read that has failed in all partitions. Only the first one's error is known, so another must be next. */
+  public void onFailed(Plan plan) {
+    int first = plan.offsets().firstEntry().getKey();
+    if (Copies.areIn(first)) {
+      lastCopies = first;
+    } else if (!plan.admits()) {
+      lastReread = first;
+    }
+  }
+
+  /** Follows a partition's read that the bucket has failed, and returns whether other records can now be read. */
+  public boolean onUnreadable(Plan plan, int number, String reason, Now now) {
+    if (plan.generation() != queue.definition().generation()) {
+      return false;
+    }
+    long from = Objects.requireNonNull(plan.offsets().get(number));
+    List<Entry> uncached = plan.admits() ? List.of() : queue.partition(number).available().stream()
+        .filter(entry -> entry.offset >= from && cache.get(entry) == null).toList();
+    queue.unreadable().suspend(number, from, uncached, reason, now);
+    return !uncached.isEmpty();
   }
 
   private static boolean hasManyKeys(QueuePartition partition, long from) {

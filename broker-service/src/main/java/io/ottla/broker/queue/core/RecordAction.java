@@ -40,7 +40,8 @@ public enum RecordAction {
       return Copies.areIn(number) || offset < queue.next(number) ? ofSettled(queue.cancellations(), number, offset)
           : new Response(Result.UNREAD, 0);
     }
-    if (entry.state == Entry.State.DYING) {
+    // A suspended dead record has no letter, and none is being written.
+    if (entry.state == Entry.State.DYING && !(this == CANCEL && partition.entries().suspended().contains(entry))) {
       return new Response(Result.SETTLED, 0);
     }
     if (queue.rules().isInUse(entry)) {

@@ -19,6 +19,7 @@ import java.util.ArrayList;
 import java.util.Collections;
 import java.util.Comparator;
 import java.util.HashMap;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
@@ -154,7 +155,7 @@ public final class TopicRead {
       ReadOutcome.Failed failure = reached ? null : reads.getFirst().failure;
       boolean over = router.pollsEnded() || (tries > 0 && command.check().isClientGone()) || (failure != null
           && (failure.code() == ErrorCode.BUSY || failure.code() == ErrorCode.NOT_AUTHORIZED));
-      OttlaException remote = page.count() == 0 ? remoteFailure() : null;
+      OttlaException remote = page.count() == 0 ? TopicReadResult.worst(remoteFailures()) : null;
       over |= remote != null
           && (!remote.code().retriable() || router.nowMs() - beginMs >= LeaderRouter.MAX_BUCKET_WAIT_MS);
       long leftMs = over ? 0 : beginMs + (reached ? waitMs : Math.max(waitMs, leaderWaitMs)) - router.nowMs();
@@ -337,25 +338,27 @@ public final class TopicRead {
     List<Record> records = page.records();
     List<PartitionRecords> parts = runs.stream()
         .map(run -> new PartitionRecords(run.partition(), records.subList(run.from(), run.to()))).toList();
-    // A page with records does not look like the end of the topic, so a download in progress is not worth reporting.
-    List<Integer> unavailable = reads.stream()
-        .filter(read -> read.failure != null && !(read.isPending() && page.count() > 0)).map(read -> read.partition)
-        .sorted().toList();
+    List<Integer> unavailable =
+        reads.stream().filter(this::isUnavailable).map(read -> read.partition).sorted().toList();
     return new TopicReadResult(topicId, parts, next(), lost == null ? unavailable : List.of(), lost, hidden,
-        lost == null && page.count() == 0 ? remoteFailure() : null);
+        lost == null ? remoteFailures() : Map.of());
   }
 
-  /** Returns the error of a partition whose records the bucket has not delivered. A corrupt object comes first. */
-  private @Nullable OttlaException remoteFailure() {
-    OttlaException found = null;
+  /** Returns the errors of the partitions whose records the bucket has not delivered. */
+  private Map<Integer, OttlaException> remoteFailures() {
+    Map<Integer, OttlaException> found = new LinkedHashMap<>();
     for (PartitionRead read : reads) {
       ReadOutcome.Failed failure = read.failure;
-      if (failure != null
-          && (failure.code() == ErrorCode.REMOTE_OBJECT_CORRUPT || (found == null && failure.code().awaitsBucket()))) {
-        found = failure.code().exception(failure.message());
+      if (failure != null && failure.code().isRemoteFailure() && isUnavailable(read)) {
+        found.put(read.partition, failure.code().exception(failure.message()));
       }
     }
     return found;
+  }
+
+  /** A page with records does not look like the end of the topic, so a download in progress is not worth reporting. */
+  private boolean isUnavailable(PartitionRead read) {
+    return read.failure != null && !(read.isPending() && page.count() > 0);
   }
 
   /** Returns the next positions. A partition whose records did not fit comes first, so that no partition starves. */

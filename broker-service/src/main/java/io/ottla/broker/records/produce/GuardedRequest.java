@@ -149,6 +149,25 @@ public final class GuardedRequest {
     return committedCount != 0;
   }
 
+  /** Like {@link #hasEarlierAttempt}, in all partitions, and also for records that have specified their partitions. */
+  public boolean isWritten() {
+    existingPartitions = router.image().topic(topicId).map(topic -> topic.partitions().size()).orElse(0);
+    BitSet written = new BitSet();
+    for (int i = 0; i < existingPartitions; i++) {
+      int partition = i;
+      lookUp(partition, (found, _) -> {
+        earlierAttempt(found);
+        written.set(partition, found instanceof GuardedOutcome.Known(List<GuardedOutcome.Run> runs) && !runs.isEmpty());
+      });
+    }
+    calls.run();
+    AppendOutcome.Failed failed = failedLookup;
+    if (written.isEmpty() && failed != null) {
+      throw lookupError(failed).exception(lookupMessage(failed));
+    }
+    return !written.isEmpty();
+  }
+
   /** Returns the error of a request whose key has another fingerprint, after {@link #hasEarlierAttempt}. */
   KeyRejection reusedKey(String message) {
     return new KeyRejection(new RecordResult.Failed(null, ErrorCode.IDEMPOTENCY_KEY_REUSED, message), windowMs.get());

@@ -66,7 +66,7 @@ public final class TailFilter {
       return end == null ? at : new ReadPosition(at.partition(), new OffsetSpec.At(end));
     }).toList();
     return new TopicReadResult(read.topicId(), matches, next, read.unavailable(), read.lost(), read.hidden(),
-        read.remoteFailure());
+        read.remoteFailure() == null ? Map.of() : read.remoteFailures());
   }
 
   /** The evaluation of one read. After a record that it leaves untested, it tests no further records. */

@@ -168,6 +168,7 @@ export class DetailPage extends Page {
       ${queue.needs_owner ? callout('warn', noOwner) : nothing}
       ${unavailable ? callout('warn', `The counts omit new records in partitions without a leader: ${unavailable.join(', ')}.`) : nothing}
       ${queue.dead_letter_error ? callout('warn', `Dead letters are pending (${count(counts?.pending_dead_letters)}). ${queue.dead_letter_error}`) : nothing}
+      ${queue.read_error ? callout('warn', queue.read_error) : nothing}
       ${backlogNotice(queue)}
       ${stats([
         { label: 'Available', value: (unavailable ? '≥ ' : '') + count(counts?.available), note: 'Ready for delivery' },

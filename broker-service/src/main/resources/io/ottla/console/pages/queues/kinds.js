@@ -23,6 +23,7 @@ import { badge } from '../../ui/parts.js';
  * @property {string | null} dead_letter_topic
  * @property {Counts | null} counts
  * @property {string} [dead_letter_error]
+ * @property {string} [read_error]
  * @property {number[]} [unavailable_partitions]
  * @property {string} [owner]
  * @property {boolean} [needs_owner]

@@ -27,6 +27,7 @@ import io.ottla.broker.records.fetch.ReadResult;
 import io.ottla.broker.records.fetch.TopicReadCommand;
 import io.ottla.broker.records.fetch.TopicReadResult;
 import io.ottla.broker.records.produce.ProduceCommand;
+import io.ottla.broker.records.produce.ProduceGuard;
 import io.ottla.broker.records.produce.ProducerRecord;
 import io.ottla.broker.records.produce.RecordResult;
 import io.ottla.broker.records.produce.RecordResults;
@@ -397,6 +398,11 @@ final class FakeCluster
   }
 
   /** Partition 0 has the records, the others no leader. */
+  @Override
+  public boolean isWritten(String topic, ProduceGuard.IdempotencyKey key) {
+    throw new UnsupportedOperationException();
+  }
+
   @Override
   public TopicReadResult readNow(TopicReadCommand command, HeldMemory memory) {
     memory.expect(1);

@@ -282,8 +282,8 @@ class QueueAccessApiTest {
   /** The released clients remove only the read-only fields that the released descriptions have. */
   @ParameterizedTest
   @CsvSource(delimiter = '|', textBlock = """
-      /queues/jobs        | name counts                    | dead_letter_error restoring
-      /subscriptions/hook | name counts state last_failure | dead_letter_error restoring throttled_until
+      /queues/jobs        | name counts                    | dead_letter_error read_error restoring
+      /subscriptions/hook | name counts state last_failure | dead_letter_error read_error restoring throttled_until
       """)
   void aPutAcceptsEveryNewFieldOfADescription(String path, String removed, String added) throws Exception {
     createQueues();

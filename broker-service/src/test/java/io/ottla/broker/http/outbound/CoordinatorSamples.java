@@ -142,10 +142,11 @@ record CoordinatorSamples(CoordinatorExchanges exchanges) {
         new QueueCall.Settle(queue, List.of(lease), new Settlement(Settlement.Action.RELEASE, 500, "timeout")),
         new QueueCall.Settled(List.of(0L), 1_500));
     exchanges.queue("describe", new QueueCall.Describe(queue), new QueueCall.Status(new QueueCounts(1, 2, 3, 4, 5),
-        List.of(6L, 7L), List.of(8), new PushFailure(TIME_MS, 503, "unavailable"), null, false, null, false, null));
+        List.of(6L, 7L), List.of(8), new PushFailure(TIME_MS, 503, "unavailable"), null, false, null, false, null,
+        null));
     exchanges.queue("describe with losses", new QueueCall.Describe(queue),
         new QueueCall.Status(new QueueCounts(1, 2, 3, 4, 5, 6), List.of(6L, 7L), List.of(), null, "No leader.", false,
-            null, false, null));
+            null, false, null, null));
     exchanges.queue("positions",
         new QueueCall.Positions(queue,
             List.of(new QueueCall.TopicQueues(new UUID(1, 2), List.of(3, 5), List.of(queue)))),
@@ -154,7 +155,7 @@ record CoordinatorSamples(CoordinatorExchanges exchanges) {
     checkpoints(queue);
     exchanges.queue("describe with discarded records", new QueueCall.Describe(queue), new QueueCall.Status(
         new QueueCounts(1, 2, 3, 4, 5, 6, 7, 8, 0), List.of(6L), List.of(), null, null, false, null, false,
-        List.of()));
+        List.of(), null));
     exchanges.queue("list",
         new QueueCall.ListRecords(queue, List.of(ListedRecord.State.values()), 1, new QueueCall.RecordPosition(1, 2),
             3, 8),
@@ -194,14 +195,16 @@ record CoordinatorSamples(CoordinatorExchanges exchanges) {
         new QueueCall.Received(List.of(new Message(new Lease(2, Copies.partitionOf(1), 41, -77), 3,
             new Record(-42, TIME_MS, null, null, List.of()), 5, TIME_MS + 2))));
     exchanges.queue("describe during a restore", new QueueCall.Describe(queue),
-        new QueueCall.Status(QueueCounts.ZERO, List.of(0L), List.of(), null, null, true, null, false, null));
+        new QueueCall.Status(QueueCounts.ZERO, List.of(0L), List.of(), null, null, true, null, false, null, null));
     exchanges.queue("describe throttled", new QueueCall.Describe(queue),
-        new QueueCall.Status(QueueCounts.ZERO, List.of(0L), List.of(), null, null, false, TIME_MS, false, null));
+        new QueueCall.Status(QueueCounts.ZERO, List.of(0L), List.of(), null, null, false, TIME_MS, false, null, null));
+    exchanges.queue("describe with a read error", new QueueCall.Describe(queue),
+        new QueueCall.Status(QueueCounts.ZERO, List.of(0L), List.of(), null, null, false, null, false, null, "Gone."));
     exchanges.queue("describe held", new QueueCall.Describe(queue),
-        new QueueCall.Status(QueueCounts.ZERO, List.of(0L), List.of(), null, null, false, null, true, null));
+        new QueueCall.Status(QueueCounts.ZERO, List.of(0L), List.of(), null, null, false, null, true, null, null));
     exchanges.queue("describe with a key's backlog", new QueueCall.Describe(queue),
         new QueueCall.Status(new QueueCounts(1, 2, 3, 4, 5, 6, 7, 8, 9), List.of(0L), List.of(), null, null, false,
-            null, false, List.of(new KeyBacklog(1, 41, 9))));
+            null, false, List.of(new KeyBacklog(1, 41, 9)), null));
     Checkpoint checkpoint = new Checkpoint(List.of(6L, 7L),
         List.of(new Checkpoint.Unsettled(1, 2, TIME_MS, new LetterPosition(3, 4))),
         new Checkpoint.Letters(List.of(8L), List.of(new ReplayWindow(new UUID(1, 2), 9, -10)),

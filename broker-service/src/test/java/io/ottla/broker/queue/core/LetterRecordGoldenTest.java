@@ -17,7 +17,6 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Set;
 import java.util.UUID;
 import org.junit.jupiter.api.Test;
 
@@ -39,7 +38,7 @@ class LetterRecordGoldenTest {
             .lease(),
         new Settlement(Settlement.Action.REJECT, 0, "invalid"), NOW);
     sample.reopenCopy(new LetterPosition(2, 52), KeyOrder.UNKNOWN);
-    sample.letters().nextBatch(3, Set.of());
+    sample.letters().nextBatch(3);
     sample.letters().addWritten(11);
     sample.letters()
         .set(new LetterLedger.Examined("dead", TOPIC_ID, List.of(new ReplayWindow(SIGNER, 12, -13)), 14, 15));
@@ -69,7 +68,7 @@ class LetterRecordGoldenTest {
 
   private static List<Object> view(QueueState state) {
     LetterLedger letters = state.letters();
-    return List.of(letters.nextBatch(9, Set.of()), letters.written(), letters.examined(), letters.restoredIn(TOPIC_ID),
+    return List.of(letters.nextBatch(9), letters.written(), letters.examined(), letters.restoredIn(TOPIC_ID),
         state.lowestLetter(TOPIC_ID, 2, false), state.heapBytes());
   }
 }

@@ -16,6 +16,7 @@ final class QueueFields {
   static final String DEAD_LETTER_TOPIC = "An existing topic that receives a copy of each dead record. Without one, "
       + "dead records are only counted.";
   static final String DEAD_LETTER_ERROR = "Why dead letters are pending. Absent if no copy has failed.";
+  static final String READ_ERROR = "Why a record cannot be read from tiered storage. Absent if no read has failed.";
   static final String OWNER = "The principal that last saved the settings, and whose permissions posting records and "
       + "copying dead letters require. Absent if there is none.";
   static final String REQUEST_OWNER = "Has no effect: the caller becomes the owner. A client can send a description's "

@@ -45,7 +45,8 @@ import org.springframework.web.bind.annotation.RestController;
 public final class QueuesController {
   @Required("topic")
   // A client may send a description back without removing the fields that it does not know.
-  @JsonIgnoreProperties({"needs_owner", "blocked_reason", "dead_letter_error", "restoring", "key_backlogs", "members"})
+  @JsonIgnoreProperties({"needs_owner", "blocked_reason", "dead_letter_error", "read_error", "restoring",
+      "key_backlogs", "members"})
   @SuppressWarnings("NullableOptional") // null is an absent field, and an empty value is a JSON null
   record QueueRequest(String topic,
       @Schema(types = {
@@ -112,6 +113,8 @@ public final class QueuesController {
       @JsonInclude(JsonInclude.Include.NON_EMPTY) List<QueueBodies.Backlog> keyBacklogs,
       @JsonInclude(JsonInclude.Include.NON_NULL) @Schema(
           description = QueueFields.DEAD_LETTER_ERROR) @Nullable String deadLetterError,
+      @JsonInclude(JsonInclude.Include.NON_NULL) @Schema(
+          description = QueueFields.READ_ERROR) @Nullable String readError,
       @JsonInclude(JsonInclude.Include.NON_EMPTY) @Schema(
           description = "The partitions without a leader, whose new records are not "
               + "counted.") List<Integer> unavailablePartitions,
@@ -135,6 +138,7 @@ public final class QueuesController {
           QueueFields.fromLevel4(described, queue.pausedNow()),
           queue.ofShareGroup(), described.owner(), described.needsOwner(), described.blockedReason(),
           QueueBodies.Counts.of(status), QueueBodies.Backlog.of(status), described.deadLetterError(),
+          status == null ? null : status.readError(),
           status == null ? List.of() : status.unavailable(),
           status != null && status.restoring(),
           members.stream().map(one -> new Member(one.id(), one.clientId(), one.host())).toList());

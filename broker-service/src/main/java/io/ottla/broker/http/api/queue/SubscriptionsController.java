@@ -60,8 +60,8 @@ public final class SubscriptionsController {
 
   @Required({"topic", "url"})
   // A client may send a description back without removing the fields that it does not know.
-  @JsonIgnoreProperties({"needs_owner", "blocked_reason", "dead_letter_error", "throttled_until", "restoring",
-      "key_backlogs"})
+  @JsonIgnoreProperties({"needs_owner", "blocked_reason", "dead_letter_error", "read_error", "throttled_until",
+      "restoring", "key_backlogs"})
   @SuppressWarnings("NullableOptional") // null is an absent field, and an empty value is a JSON null
   record PushRequest(String topic,
       @Schema(description = "Must be allowed by the broker setting `webhook.allowed.destinations`.") String url,
@@ -153,6 +153,8 @@ public final class SubscriptionsController {
       @JsonInclude(JsonInclude.Include.NON_EMPTY) List<QueueBodies.Backlog> keyBacklogs,
       @JsonInclude(JsonInclude.Include.NON_NULL) @Schema(
           description = QueueFields.DEAD_LETTER_ERROR) @Nullable String deadLetterError,
+      @JsonInclude(JsonInclude.Include.NON_NULL) @Schema(
+          description = QueueFields.READ_ERROR) @Nullable String readError,
       @Nullable LastFailure lastFailure,
       @JsonInclude(JsonInclude.Include.NON_NULL) @Schema(
           description = "Only while the receiver is overloaded: the earliest time of the next "
@@ -180,6 +182,7 @@ public final class SubscriptionsController {
           webhook.state().name().toLowerCase(Locale.ROOT),
           described.owner(), described.needsOwner(), described.blockedReason(),
           QueueBodies.Counts.of(status), QueueBodies.Backlog.of(status), described.deadLetterError(),
+          status == null ? null : status.readError(),
           failure == null ? null : new LastFailure(failure.atMs(), failure.status(), failure.error()),
           status == null ? null : status.throttledUntilMs(),
           status != null && status.restoring(),
