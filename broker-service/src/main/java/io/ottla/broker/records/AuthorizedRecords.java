@@ -15,7 +15,6 @@ import io.ottla.broker.records.fetch.TopicReadCommand;
 import io.ottla.broker.records.fetch.TopicReadResult;
 import io.ottla.broker.records.produce.ProduceCommand;
 import io.ottla.broker.records.produce.ProduceGuard;
-import io.ottla.broker.records.produce.ProduceGuard;
 import io.ottla.broker.records.produce.RecordResult;
 import io.ottla.broker.security.Access;
 import io.ottla.broker.security.AccessCheck;

@@ -397,12 +397,12 @@ final class FakeCluster
     }
   }
 
-  /** Partition 0 has the records, the others no leader. */
   @Override
   public boolean isWritten(String topic, ProduceGuard.IdempotencyKey key) {
     throw new UnsupportedOperationException();
   }
 
+  /** Partition 0 has the records, the others no leader. */
   @Override
   public TopicReadResult readNow(TopicReadCommand command, HeldMemory memory) {
     memory.expect(1);
