@@ -198,6 +198,24 @@ class TieredQueueTest {
     assertThat(work()).hasSize(2);
   }
 
+  @Test
+  void deadRecordsWhoseOnlySourceIsAnUnreadableLetterDelayNoOtherLetter() {
+    int old = ReplayWindow.BATCH_SIZE + 1;
+    reject(lease(old, "old"));
+    assertThat(queue.redrive().redriven()).isEqualTo(old);
+    List<Message> all = new ArrayList<>(queue.receive());
+    all.addAll(lease(1, "new"));
+    queue.topics.trim(SimTopics.WORK, 0, old);
+    queue.topics.readFault = (topic, _, _) -> topic.equals(SimTopics.DEAD) ? REMOTE_OBJECT_CORRUPT : null;
+    reject(all);
+    pass(5);
+    assertThat(letters()).isEqualTo(old + 1);
+    assertThat(cancel(0)).isEqualTo(RecordAction.Result.DONE);
+    repair();
+    assertThat(letters()).isEqualTo(2 * old);
+    assertThat(queue.counts().lost()).isZero();
+  }
+
   enum WayOut {
     CANCEL,
     SEEK,

@@ -78,6 +78,12 @@ public final class ProbeSequence {
     };
   }
 
+  /** Returns the letter from which a redriven dead record is copied if its original is gone, or null. */
+  public @Nullable LetterPosition letterOf(long offset) {
+    Entry entry = partition.entry(offset);
+    return entry == null || entry.state != Entry.State.DYING ? null : entry.letter;
+  }
+
   private Entry fromEnd(int distance) {
     Iterator<Entry> descending = suspended.descendingIterator();
     Entry entry = descending.next();
