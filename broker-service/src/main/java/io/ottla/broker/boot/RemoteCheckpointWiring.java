@@ -37,7 +37,7 @@ import org.springframework.context.annotation.Configuration;
 @Configuration(proxyBeanMethods = false)
 @Conditional(RemoteStorageWiring.HasBucket.class)
 class RemoteCheckpointWiring {
-  /** The offsets in a checkpoint may take this fraction of the heap. A write needs about four times their size. */
+  /** The offsets in a checkpoint may take this fraction of the heap. */
   private static final int HEAP_FRACTION = 32;
 
   @Bean
@@ -62,9 +62,9 @@ class RemoteCheckpointWiring {
 
   @Bean(initMethod = "start")
   Checkpointer checkpointer(NodeConfig config, CheckpointAdmin.Storage storage, StateSource source, BrokerNode node,
-      MonotonicClock clock, RemoteStatus status) {
+      MonotonicClock clock, RemoteStatus status, MemoryBudget budget) {
     CheckpointWriter writer = new CheckpointWriter(storage.store(), node.view(), source, storage.secrets(),
-        node.heap().plan().heapBytes() / HEAP_FRACTION);
+        node.heap().plan().heapBytes() / HEAP_FRACTION, budget);
     return new Checkpointer(writer, node.view(), clock, config.remoteStorage().checkpointIntervalMs(), status);
   }
 }

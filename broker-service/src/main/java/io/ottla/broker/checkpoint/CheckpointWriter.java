@@ -7,6 +7,7 @@ import io.ottla.broker.checkpoint.CheckpointStore.Name;
 import io.ottla.broker.remote.bucket.BucketException;
 import io.ottla.broker.runtime.BrokerView;
 import io.ottla.common.error.ErrorCode;
+import io.ottla.common.memory.MemoryBudget;
 import io.ottla.common.metadata.MetadataImage;
 import io.ottla.common.metadata.QuorumRecovery;
 import io.ottla.common.metadata.TopicImage;
@@ -43,6 +44,7 @@ public final class CheckpointWriter {
   private final StateSource source;
   private final CheckpointSecrets secrets;
   private final long maxProgressBytes;
+  private final MemoryBudget budget;
   /** The newest checkpoint that is known to be intact and to belong to this cluster. */
   private @Nullable Known known;
 
@@ -57,31 +59,40 @@ public final class CheckpointWriter {
 
   /** @param maxProgressBytes limits the group offsets and unsettled records, which the metadata's limits do not */
   public CheckpointWriter(CheckpointStore store, BrokerView view, StateSource source, CheckpointSecrets secrets,
-      long maxProgressBytes) {
+      long maxProgressBytes, MemoryBudget budget) {
     this.store = store;
     this.view = view;
     this.source = source;
     this.secrets = secrets;
     this.maxProgressBytes = maxProgressBytes;
+    this.budget = budget;
   }
 
   /** Returns the metadata index of the newest checkpoint, which any broker may have written, or -1. */
   long newestIndex() throws InterruptedException {
-    Known newest = newest(store.list(view.clusterId()));
-    return newest == null ? -1 : newest.name().index();
+    try (CheckpointMemory memory = new CheckpointMemory(budget)) {
+      Known newest = newest(store.list(view.clusterId()), memory);
+      return newest == null ? -1 : newest.name().index();
+    }
   }
 
   Result write(boolean awaitTransactions) throws InterruptedException {
+    try (CheckpointMemory memory = new CheckpointMemory(budget)) {
+      return write(awaitTransactions, memory);
+    }
+  }
+
+  private Result write(boolean awaitTransactions, CheckpointMemory memory) throws InterruptedException {
     String clusterId = view.clusterId();
     MetadataImage image = view.image();
     long begunMs = view.recordTimeMs();
-    Progress progress = new Progress(source, image, view::image, maxProgressBytes);
+    Progress progress = new Progress(source, image, view::image, maxProgressBytes, memory);
     progress.read(awaitTransactions);
     List<Name> names = store.list(clusterId);
-    Known newest = newest(names);
+    Known newest = newest(names, memory);
     boolean complete = progress.isComplete();
     if (!complete) {
-      Loaded previous = store.firstValid(clusterId, names, _ -> {});
+      Loaded previous = store.firstValid(clusterId, names, memory::growFor);
       progress.completeFrom(previous == null ? CheckpointJson.object() : previous.json());
     }
     Result result = new Result(image.index(), complete, progress.problems());
@@ -135,11 +146,11 @@ public final class CheckpointWriter {
   }
 
   /** Returns the newest intact checkpoint, and throws if another cluster with the same id has written it. */
-  private @Nullable Known newest(List<Name> names) throws InterruptedException {
+  private @Nullable Known newest(List<Name> names, CheckpointMemory memory) throws InterruptedException {
     if (known != null && !names.isEmpty() && names.getFirst().equals(known.name())) {
       return known;
     }
-    Loaded loaded = store.firstValid(view.clusterId(), names, _ -> {});
+    Loaded loaded = store.firstValid(view.clusterId(), names, memory::growFor);
     if (loaded != null && !isOwn(loaded, view.image())) {
       // This broker may only be behind the checkpoint's writer.
       if (!view.catchUp(METADATA_WAIT)) {

@@ -47,6 +47,8 @@ final class Progress {
   private final StateSource source;
   private final MetadataImage image;
   private final Supplier<MetadataImage> currentImage;
+  private final long maxBytes;
+  private final CheckpointMemory memory;
   private final AtomicLong freeBytes;
   private final SortedMap<String, JsonNode> groups = new ConcurrentSkipListMap<>();
   private final Map<UUID, JsonNode> queues = new ConcurrentHashMap<>();
@@ -56,10 +58,13 @@ final class Progress {
   private final SortedSet<String> shortenedQueues = new ConcurrentSkipListSet<>();
 
   /** @param maxBytes the limit for the text of the groups' offsets and the queues' unsettled records */
-  Progress(StateSource source, MetadataImage image, Supplier<MetadataImage> currentImage, long maxBytes) {
+  Progress(StateSource source, MetadataImage image, Supplier<MetadataImage> currentImage, long maxBytes,
+      CheckpointMemory memory) {
     this.source = source;
     this.image = image;
     this.currentImage = currentImage;
+    this.maxBytes = maxBytes;
+    this.memory = memory;
     this.freeBytes = new AtomicLong(maxBytes);
   }
 
@@ -128,7 +133,9 @@ final class Progress {
 
   private boolean fits(JsonNode packed) {
     long bytes = CheckpointJson.text(packed).length();
-    return freeBytes.getAndUpdate(free -> free >= bytes ? free - bytes : free) >= bytes;
+    boolean fits = freeBytes.getAndUpdate(free -> free >= bytes ? free - bytes : free) >= bytes;
+    memory.growFor(maxBytes - freeBytes.get());
+    return fits;
   }
 
   /** Reads the queues of one coordinator, and stops after repeated failures, each of which can take seconds. */

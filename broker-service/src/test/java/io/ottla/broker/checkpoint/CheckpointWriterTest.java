@@ -10,6 +10,7 @@ import io.ottla.broker.catalog.MetadataLog;
 import io.ottla.broker.golden.GoldenFile;
 import io.ottla.broker.remote.bucket.BucketException;
 import io.ottla.broker.remote.bucket.MemoryBucket.Operation;
+import io.ottla.common.memory.MemoryUse;
 import io.ottla.common.metadata.ConfigResource;
 import io.ottla.common.metadata.Endpoint;
 import io.ottla.common.metadata.MetadataRecord;
@@ -26,6 +27,7 @@ import java.util.List;
 import java.util.Objects;
 import java.util.TreeMap;
 import java.util.UUID;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
@@ -54,6 +56,23 @@ class CheckpointWriterTest {
       cluster.offsets.put("a", offset);
       writer.write(false);
     }
+  }
+
+  @Test
+  void aWriteChargesItsOffsetsToTheMemoryForRequestsUntilItEnds() throws InterruptedException {
+    for (int group = 0; group < 100; group++) {
+      cluster.offsets.put("a" + group, 1L);
+    }
+    cluster.addQueue("queue");
+    cluster.offsets.put("queue", 1L);
+    AtomicLong afterGroups = new AtomicLong();
+    cluster.beforeQueue = () -> afterGroups.set(cluster.budget.used(MemoryUse.FORWARDED_READ));
+
+    assertThat(writer.write(false).problems()).isEmpty();
+
+    assertThat(afterGroups.get()).isEqualTo(
+        4L * cluster.newest().path("groups").valueStream().mapToInt(group -> group.toString().length()).sum());
+    assertThat(cluster.budget.used(MemoryUse.FORWARDED_READ)).isZero();
   }
 
   @Test

@@ -13,6 +13,7 @@ import io.ottla.broker.remote.bucket.MemoryBucket;
 import io.ottla.broker.runtime.BrokerView;
 import io.ottla.common.error.ErrorCode;
 import io.ottla.common.memory.HeldMemory;
+import io.ottla.common.memory.MemoryBudget;
 import io.ottla.common.metadata.ConfigResource;
 import io.ottla.common.metadata.InternalTopic;
 import io.ottla.common.metadata.MetadataImage;
@@ -36,6 +37,8 @@ final class TestCluster implements StateSource {
   final MetadataLog log;
   final MemoryBucket bucket;
   final CheckpointStore store;
+  /** Has no free memory, which must not prevent a checkpoint. */
+  final MemoryBudget budget = new MemoryBudget(0);
   /** By group or queue, the offset in partition 0 of {@code orders}. */
   final Map<String, Long> offsets = new ConcurrentHashMap<>();
   /** The groups and queues whose coordinators are unavailable. */
@@ -72,7 +75,7 @@ final class TestCluster implements StateSource {
   }
 
   CheckpointWriter writer(int brokerId, List<NodeSecret> secrets, long maxBytes) {
-    return new CheckpointWriter(store, view(brokerId), this, new CheckpointSecrets(secrets), maxBytes);
+    return new CheckpointWriter(store, view(brokerId), this, new CheckpointSecrets(secrets), maxBytes, budget);
   }
 
   void addQueue(String name) {
