@@ -7,6 +7,7 @@ set -euo pipefail
 . "$(dirname "${BASH_SOURCE[0]}")/common.sh"
 
 build benchmarks controller-service broker-service
+train
 mkdir -p "$parent"
 data=$(mktemp -d "$parent/tiered-XXXXXX")
 trap clean_up_processes EXIT
