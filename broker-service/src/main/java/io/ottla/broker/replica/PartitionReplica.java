@@ -134,7 +134,7 @@ public final class PartitionReplica {
 
   /**
    * Makes a new leader's log a continuation of the remote log, so that no uploaded offset is used twice. Only an
-   * unclean election or a restore can make a reset necessary.
+   * unclean election, a quorum recovery or a restore can make a reset necessary.
    */
   private void continueRemoteLog(PartitionView view) {
     RemoteLog remote = view.remote();
@@ -147,7 +147,7 @@ public final class PartitionReplica {
         context.log().truncation().resetTo(remote.endOffset());
       } else {
         // Idempotency keys are scoped to the topic id, and a restored topic has a new id.
-        boolean restored = context.log().logEndOffset() == 0 && !view.recovering();
+        boolean restored = context.log().logEndOffset() == 0 && !view.recovering() && !view.quorumRecovered();
         context.log().producers().resetWithoutProducers(remote.endOffset(), !restored);
       }
       context.highWatermark().limitTo(remote.endOffset());

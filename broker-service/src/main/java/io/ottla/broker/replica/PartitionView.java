@@ -19,11 +19,12 @@ import org.jspecify.annotations.Nullable;
  * @param downloading whether the partition is restored from a copy and does not have all its records yet
  * @param awaitsAdoption whether new records could take the offsets of uploaded records that an unverified
  *     {@code remote} lacks, and the operator has not accepted that loss
+ * @param quorumRecovered whether a quorum recovery may have lost earlier commits of {@code remote}
  */
 public record PartitionView(PartitionState state, int minIsr, @Nullable RemoteLog remote, boolean remoteVerified,
-    boolean downloading, boolean awaitsAdoption) {
+    boolean downloading, boolean awaitsAdoption, boolean quorumRecovered) {
   public PartitionView(PartitionState state, int minIsr, @Nullable RemoteLog remote, boolean remoteVerified) {
-    this(state, minIsr, remote, remoteVerified, false, remote != null && !remoteVerified);
+    this(state, minIsr, remote, remoteVerified, false, remote != null && !remoteVerified, !remoteVerified);
   }
 
   /** Creates the view of a partition that is not tiered. */
@@ -37,7 +38,8 @@ public record PartitionView(PartitionState state, int minIsr, @Nullable RemoteLo
     boolean verified = remote == null || remote.isVerified(partition);
     return new PartitionView(state, image.effectiveMinIsr(topic, state), tiered, verified,
         remote != null && remote.download(partition) != null,
-        tiered != null && !verified && !image.settings(topic).remoteLossAccepted());
+        tiered != null && !verified && !image.settings(topic).remoteLossAccepted(),
+        remote != null && remote.initialGeneration() < remote.generation());
   }
 
   /** Returns the log start offset that clients see at a replica whose local log starts at {@code localStart}. */

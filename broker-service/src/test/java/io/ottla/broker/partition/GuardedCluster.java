@@ -209,7 +209,7 @@ final class GuardedCluster {
       PartitionView view = PartitionView.of(image, image.topic(id.topicId()).orElseThrow(), 0,
           image.partition(id.topicId(), 0).orElseThrow());
       replica.apply(new PartitionView(view.state(), 2, view.remote(), view.remoteVerified(), view.downloading(),
-          view.awaitsAdoption()));
+          view.awaitsAdoption(), view.quorumRecovered()));
     }
 
     /** Fetches once from the leader that this broker knows, and flushes. */

@@ -183,6 +183,16 @@ class TieredKeysTest extends TieredBrokers {
   }
 
   @Test
+  void anEmptyLeaderThatAdoptsAManifestAfterAQuorumRecoveryRejectsAPossibleRetry() {
+    id = new TopicIdPartition(log.create("recovered", 1, 1, 2), 0);
+    log.add(new RemoteRecord.Topic(id.topicId(), RemoteTopic.Kind.TIERED, 2, 1, List.of()),
+        new RemoteRecord.Log(id.topicId(), 0, new RemoteLog(2, "manifest", 7, 500, 0, 1)));
+    publish();
+
+    assertRejectsRetry(2);
+  }
+
+  @Test
   void theReplicasOfARestoredPartitionAcceptKeysAndSessionsButReportNoWindowBeforeTheRestore() throws Exception {
     id = new TopicIdPartition(log.create("restored", 1, 1, 2), 0);
     log.add(new RemoteRecord.Topic(id.topicId(), RemoteTopic.Kind.TIERED, 1, 1, List.of()),
