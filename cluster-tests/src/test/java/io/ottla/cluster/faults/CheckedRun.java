@@ -127,8 +127,10 @@ public final class CheckedRun {
     awaitHealthy();
     awaitProgress();
     threads.stopProducers();
-    for (Workload workload : workloads.values()) {
-      workload.drain();
+    log("the producers have stopped");
+    for (Map.Entry<String, Workload> workload : workloads.entrySet()) {
+      workload.getValue().drain();
+      log(workload.getKey() + " is drained");
     }
     threads.stop();
     for (Map.Entry<String, Workload> workload : workloads.entrySet()) {
