@@ -133,7 +133,7 @@ final class KafkaWorkload implements Workload {
   private void consume(Member member, Random random, BooleanSupplier continues) {
     while (continues.getAsBoolean() && member.isUsable()) {
       member.poll();
-      threads.pace(random, 600);
+      threads.pace(random, 300);
       member.commit();
     }
   }
