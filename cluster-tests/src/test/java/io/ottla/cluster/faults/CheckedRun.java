@@ -126,6 +126,7 @@ public final class CheckedRun {
   private void finish() throws Exception {
     awaitHealthy();
     awaitProgress();
+    workloads.values().forEach(Workload::awaitRecovery);
     threads.stopProducers();
     log("the producers have stopped");
     for (Map.Entry<String, Workload> workload : workloads.entrySet()) {

@@ -32,6 +32,10 @@ public interface Workload extends AutoCloseable {
   /** Returns a condition that becomes true when the clients have completed new work. */
   BooleanSupplier progress();
 
+  /** Waits for what must happen after the last fault, while the producers still run. */
+  default void awaitRecovery() {
+  }
+
   /** Waits for the consumers to catch up. The cluster has recovered, and the producers have stopped. */
   default void drain() throws Exception {
   }

@@ -62,8 +62,11 @@ final class TieredWorkload implements Workload {
     return () -> true;
   }
 
+  /** Needs new records, because they roll the segments, and confirm a follower's log after a change of its leader. */
   @Override
-  public void drain() {
+  public void awaitRecovery() {
+    // A restarted broker's retention by time lags by its total downtime, which can exceed the deadline.
+    run.configureTopic(TOPIC, "local.retention.bytes", "0");
     if (goals.isEmpty()) {
       expectUploads();
     }
