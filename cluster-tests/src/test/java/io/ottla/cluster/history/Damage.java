@@ -6,8 +6,10 @@ import io.ottla.cluster.history.Event.Reader;
 import io.ottla.cluster.history.Event.Seen;
 import io.ottla.cluster.history.Violation.Rule;
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Random;
+import java.util.Set;
 import java.util.function.Consumer;
 import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
@@ -164,10 +166,16 @@ public enum Damage {
    * Any acknowledged record that a reader saw, and one before it in its partition that was acknowledged before it was
    * sent.
    */
-  private static Pair pick(History history, Random random) {
+  private Pair pick(History history, Random random) {
     TopicFates topics = new TopicFates();
     List<Produce> acknowledged = new ArrayList<>();
+    // A read from the bucket ends with its object, so some records are the last one of every read that has them.
+    Set<String> skippable = new HashSet<>();
     history.forEach(event -> {
+      if (this == SKIPPED && event instanceof Read read && read.records().size() > 2) {
+        read.records().subList(0, read.records().size() - 1)
+            .forEach(seen -> skippable.add(read.topic() + " " + read.partition() + " " + seen.offset()));
+      }
       if (event instanceof Event.TopicChange change) {
         topics.add(change);
       }
@@ -180,7 +188,8 @@ public enum Damage {
       Produce second = acknowledged.get(random.nextInt(acknowledged.size()));
       Produce first = acknowledged.stream().filter(one -> one.topic().equals(second.topic())
           && one.partition() == second.partition() && one.end() < second.start()).findFirst().orElse(null);
-      if (first != null) {
+      if (first != null && (this != SKIPPED
+          || skippable.contains(second.topic() + " " + second.partition() + " " + second.offset()))) {
         return new Pair(first, second);
       }
     }
