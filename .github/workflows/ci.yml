@@ -26,7 +26,7 @@ jobs:
       - uses: actions/checkout@v5
         with:
           persist-credentials: false
-          # The number of commits selects the rotating group, and the rolling upgrade builds an earlier commit.
+          # The number of commits selects the rotating stage, and the rolling upgrade builds an earlier commit.
           fetch-depth: 0
       - uses: actions/setup-java@v5
         with:

@@ -1,4 +1,4 @@
-# Runs `.ci/run --all`: every rotating group, fresh seeds, the rolling upgrade and the tests of the container image.
+# Runs `.ci/run --all`: every rotating stage, fresh seeds, the rolling upgrade and the tests of the container image.
 # Also reports the libraries of the archive that have a known vulnerability.
 name: Nightly
 
