@@ -27,6 +27,8 @@ public final class GuardFile {
   private static final String INCOMING = NAME + ".incoming";
   /** An empty file that distinguishes a log whose file was deleted from a log that has never had a guarded batch. */
   private static final String REQUIRED = "markers-required";
+  /** An empty file that states that deleted records have sessions, which recovery cannot rebuild from the log. */
+  private static final String SESSIONS_REQUIRED = "sessions-required";
   private static final int CHECKSUM_AT = SLOT_BYTES - Integer.BYTES;
   private static final int CHUNK_BYTES = 256 * SLOT_BYTES;
   private static final byte ENTRY = 1;
@@ -67,10 +69,24 @@ public final class GuardFile {
     directory.open(REQUIRED).close();
   }
 
+  boolean areSessionsRequired() throws IOException {
+    return directory.list().contains(SESSIONS_REQUIRED);
+  }
+
+  /** Durably records whether the file must cover all records below the log start offset. */
+  void requireSessions(boolean required) throws IOException {
+    if (required) {
+      directory.open(SESSIONS_REQUIRED).close();
+    } else if (areSessionsRequired()) {
+      directory.delete(SESSIONS_REQUIRED);
+    }
+    directory.flush();
+  }
+
   /** Deletes the file if it exists. The caller must flush the directory. */
   public static void delete(PartitionDirectory directory) throws IOException {
     for (String name : directory.list()) {
-      if (name.equals(NAME) || name.equals(REQUIRED)) {
+      if (name.equals(NAME) || name.equals(REQUIRED) || name.equals(SESSIONS_REQUIRED)) {
         directory.delete(name);
       }
     }

@@ -127,8 +127,9 @@ public final class GuardState {
           : null;
     }
     if (evictedSessionMs > 0 && guard.timeMs() - evictedSessionMs < SessionTable.IDLE_MS) {
-      return "The leader has evicted producer sessions for lack of memory, so it cannot tell a new Producer-Id from a "
-          + "retry until they have expired. Use an idempotency key, or increase the brokers' heap.";
+      return "The leader has evicted producer sessions for lack of memory or lost them to a missing or corrupt file, "
+          + "so it cannot tell a new Producer-Id from a retry until they have expired. Use an idempotency key, "
+          + "increase the brokers' heap, or transfer the leadership to a replica that has the sessions.";
     }
     return budget.hasRoomForSession(tables == null || tables.sessions().sessions() < LIGHT_ENTRIES) ? null
         : "The leader has no memory for more producer sessions. Retry the request, reuse a Producer-Id with a higher "
@@ -267,6 +268,22 @@ public final class GuardState {
       tables.sessions().removeUpTo(leaderEvictedMs);
       account();
     }
+  }
+
+  /** Removes all sessions and counts them as evicted now, because the log may have had later requests of any. */
+  synchronized void loseSessions() {
+    evictedSessionMs = Math.max(evictedSessionMs, budget.latestMs());
+    dropSessionsUpTo(Long.MAX_VALUE);
+  }
+
+  /** Returns whether the state has a session, or has evicted one that has not expired yet. */
+  synchronized boolean hasUnexpiredSessions() {
+    return sessionBytes > 0 || (evictedSessionMs > 0 && expiredAtMs - evictedSessionMs < SessionTable.IDLE_MS);
+  }
+
+  /** Returns whether a session has or had a request at or after the offset. */
+  synchronized boolean hasSessionRequestFrom(long offset) {
+    return hasEvictedSessionFrom(offset) || (tables != null && tables.sessions().hasRequestFrom(offset));
   }
 
   /** Returns whether a session was evicted that may have had a request at or after the offset. */

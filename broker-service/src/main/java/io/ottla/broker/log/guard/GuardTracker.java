@@ -50,6 +50,8 @@ public final class GuardTracker {
   private boolean hasFile;
   /** Whether recovery would detect the deletion of the file. */
   private boolean fileRequired;
+  /** Whether recovery would treat a last mark below the log start offset as a loss of sessions. */
+  private boolean sessionsRequired;
   /** Unlike the other fields, it may be set concurrently with appends. */
   private volatile boolean tiered;
   /** Whether the file describes batches that the log has lost. */
@@ -113,6 +115,13 @@ public final class GuardTracker {
       stale = true;
     }
     state.truncate(Math.min(markedOffset, end));
+    sessionsRequired = file.areSessionsRequired();
+    if (sessionsRequired && markedOffset < view.logStartOffset()) {
+      LOG.warn("event=producer_sessions_lost partition={} reason=\"the file {} does not cover the deleted records, so "
+          + "this replica admits no new session for a day\"", directory.metadata().id(), GuardFile.NAME);
+      state.loseSessions();
+      stale = true; // the file has sessions with an outdated sequence
+    }
     for (int i = 0; i < view.segments().length; i++) {
       if (view.endOf(i) > markedOffset) {
         scan(view.segments()[i], view.sizeOf(i));
@@ -210,6 +219,7 @@ public final class GuardTracker {
     state.clear();
     hasFile = false;
     fileRequired = false;
+    sessionsRequired = false;
     stale = false;
     markedOffset = 0;
   }
@@ -295,6 +305,8 @@ public final class GuardTracker {
     hasFile = true;
     markedOffset = newStartOffset;
     requireFile();
+    sessionsRequired = file.areSessionsRequired();
+    requireSessions(needsSessions());
   }
 
   /** Writes a mark at the log end offset, unless the file is up to date or the disk is full. */
@@ -308,8 +320,27 @@ public final class GuardTracker {
   public void beforeDeletion(long logEndOffset) throws IOException {
     requireFile();
     checkpoint(logEndOffset);
-    if (hasFile && (tiered || hasLastingEntries())) {
+    boolean needed = needsSessions();
+    if (hasFile && (tiered || needed)) {
       file.flush();
+    }
+    // A mark that a full disk has deferred must not look like a loss, unless the file really lacks a request.
+    requireSessions(needed && (stale || markedOffset == logEndOffset || state.hasSessionRequestFrom(markedOffset)));
+  }
+
+  /** A tiered log detects its losses without {@link #sessionsRequired}, and reports them as a {@link KeyLoss}. */
+  private boolean needsSessions() {
+    return hasFile && !tiered && state.hasUnexpiredSessions();
+  }
+
+  private void requireSessions(boolean required) throws IOException {
+    if (required != sessionsRequired) {
+      try {
+        file.requireSessions(required);
+        sessionsRequired = required;
+      } catch (StorageFullException e) {
+        deferred(e);
+      }
     }
   }
 

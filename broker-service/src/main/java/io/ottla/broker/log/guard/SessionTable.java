@@ -93,6 +93,10 @@ final class SessionTable {
     return history == null ? -1 : history.getLast().baseOffset();
   }
 
+  boolean hasRequestFrom(long offset) {
+    return sessions.values().stream().anyMatch(history -> history.getLast().baseOffset() >= offset);
+  }
+
   private static WriteGuard.Session session(GuardEntry entry) {
     return (WriteGuard.Session) entry.guard();
   }
