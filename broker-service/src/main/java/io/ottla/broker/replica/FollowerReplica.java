@@ -64,6 +64,7 @@ public non-sealed class FollowerReplica implements ReplicaRole {
    * The follower's position, which it sends in its next fetch request.
    *
    * @param lastFetchedEpoch the epoch of the follower's last record
+   * @param highWatermark the leader responds if its own high watermark is higher
    * @param leaderHorizon the leader's removal horizon, as far as the follower knows it
    * @param producers the page of producer state that the follower needs instead of records, or null
    */
@@ -97,8 +98,16 @@ public non-sealed class FollowerReplica implements ReplicaRole {
   public Position position() {
     long end = log.logEndOffset();
     return new Position(log.incarnation(), leaderEpoch(), end, log.lastEpoch(),
-        settings.flushBeforeAck() ? log.durableOffset() : end, highWatermark.value(), log.logStartOffset(),
+        settings.flushBeforeAck() ? log.durableOffset() : end, reportedHighWatermark(), log.logStartOffset(),
         leaderHorizon, cursor());
+  }
+
+  /**
+   * A leader omits an idle partition from its responses unless the follower's high watermark is behind. A tiered
+   * follower needs one response before it may delete local records, so it reports 0 until then.
+   */
+  private long reportedHighWatermark() {
+    return matchesLeader || view.remote() == null ? highWatermark.value() : 0;
   }
 
   private @Nullable ProducerCursor cursor() {

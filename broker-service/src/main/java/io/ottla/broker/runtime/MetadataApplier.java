@@ -412,6 +412,7 @@ public final class MetadataApplier implements MetadataListener {
 
   private void apply(LocalReplica hosted, PartitionView view) {
     PartitionState state = view.state();
+    boolean startsTiering = hosted.remote() == null && view.remote() != null;
     applyUnlessHung(hosted, view).ifPresent(transition -> {
       switch (transition) {
         case BECAME_FOLLOWER -> newFollowers.put(hosted, state.leader());
@@ -419,7 +420,13 @@ public final class MetadataApplier implements MetadataListener {
           newFollowers.remove(hosted);
           fetchers.stopFollowing(hosted.id());
         }
-        case UPDATED, IGNORED -> {
+        case UPDATED -> {
+          if (startsTiering && state.hasLeader() && state.leader() != session.brokerId()
+              && state.isReplica(session.brokerId())) {
+            newFollowers.put(hosted, state.leader()); // its waiting fetch may not ask for the leader's confirmation
+          }
+        }
+        case IGNORED -> {
         }
       }
       misplaced.update(hosted.id(), hosted.dir().id(), state);

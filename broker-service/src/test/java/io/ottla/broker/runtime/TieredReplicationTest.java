@@ -98,6 +98,32 @@ class TieredReplicationTest extends TieredBrokers {
     assertThat(send(1, idle, 0).join().header().partitions()).isEmpty();
   }
 
+  private void assertFollowerDeletesAndThenIdles() {
+    retain(1);
+    assertThat(local(1).logStartOffset()).as("before the new leader has accepted a fetch").isZero();
+    run(SETTLE_MS);
+    retain(1);
+    assertThat(local(1).logStartOffset()).isEqualTo(RECORDS);
+    FetchRequest idle = Objects.requireNonNull(rounds(1, 2).next(nowMs));
+    assertThat(idle.partitions()).isEmpty();
+    assertThat(send(2, idle, 0).join().header().partitions()).isEmpty();
+  }
+
+  @Test
+  void theFollowerOfAnIdlePartitionDeletesUploadedSegmentsAfterALeaderChange() {
+    upload(0, RECORDS);
+    changeIsr(id.topicId(), 2, 1, 2);
+    assertFollowerDeletesAndThenIdles();
+  }
+
+  @Test
+  void theFollowerOfAnIdlePartitionDeletesUploadedSegmentsIfTieringFollowsTheLeaderChange() {
+    changeIsr(id.topicId(), 2, 1, 2);
+    run(SETTLE_MS);
+    upload(0, RECORDS);
+    assertFollowerDeletesAndThenIdles();
+  }
+
   @Test
   void aFollowerSendsAConsumerToTheLeaderForRecordsThatHaveLeftItsDisk() {
     upload(0, RECORDS);
