@@ -61,10 +61,7 @@ public record StatePartition(TopicIdPartition id, int partitions, int brokerId, 
   <A> void completeWhenCommitted(CoordinatorResult<A> decided, CompletableFuture<A> response) {
     leadership.committed(decided.offset()).thenAccept(committed -> {
       if (!committed || !(decided.appended() || leadership.isCertain())) {
-        response.completeExceptionally(decided.appended()
-            ? ErrorCode.INDETERMINATE
-                .exception("The coordinator changed before the request was committed, so the outcome is unknown.")
-            : notCoordinator());
+        response.completeExceptionally(failure(decided.appended(), committed));
         return;
       }
       switch (decided.result()) {
@@ -73,5 +70,15 @@ public record StatePartition(TopicIdPartition id, int partitions, int brokerId, 
             response.completeExceptionally(new OttlaException(error, message));
       }
     });
+  }
+
+  private static OttlaException failure(boolean appended, boolean committed) {
+    if (appended) {
+      return ErrorCode.INDETERMINATE.exception("The coordinator moved or had too few in-sync replicas before the "
+          + "request was committed, so the outcome is unknown.");
+    }
+    return ErrorCode.NOT_COORDINATOR.exception(committed
+        ? "The coordinator has lost contact with the controllers and may have moved. Retry the request."
+        : "The coordinator has moved or has too few in-sync replicas. Retry the request.");
   }
 }
