@@ -54,22 +54,20 @@ final class GroupMember {
    *
    * @param refusal what the broker said instead
    */
-  record Polled(int records, @Nullable String refusal) {
-    static final Polled NOTHING = new Polled(0, null);
-  }
+  record Polled(Node broker, int records, @Nullable String refusal) {}
 
   /** One poll. A broker that dies meanwhile or is still starting is no refusal: another one answers the next. */
   Polled poll(int timeoutMs) {
     long asked = System.nanoTime();
     history.polls(name, asked);
-    Result result = call("GET", instance() + "/records?timeout=" + timeoutMs, "");
+    Node broker = brokers.get();
+    Result result = call(broker, "GET", instance() + "/records?timeout=" + timeoutMs, "");
     if (!(result instanceof Result.Responded(var reply))) {
-      return Polled.NOTHING;
+      return new Polled(broker, 0, null);
     }
     if (reply.status() != 200) {
-      return reply.text().contains("still starting")
-          ? Polled.NOTHING
-          : new Polled(0, reply.status() + " " + reply.text());
+      return new Polled(broker, 0,
+          reply.text().contains("still starting") ? null : reply.status() + " " + reply.text());
     }
     Map<Integer, List<String>> records = new TreeMap<>();
     JsonNode all = reply.json();
@@ -79,7 +77,7 @@ final class GroupMember {
     if (!records.isEmpty()) {
       history.delivered(name, records, asked, System.nanoTime());
     }
-    return new Polled(all.size(), null);
+    return new Polled(broker, all.size(), null);
   }
 
   /** Ends as members should. */
@@ -106,8 +104,12 @@ final class GroupMember {
   }
 
   private Result call(String method, String path, String body) {
+    return call(brokers.get(), method, path, body);
+  }
+
+  private Result call(Node broker, String method, String path, String body) {
     try {
-      return transport.exchange(URI.create(brokers.get().clientUrl()),
+      return transport.exchange(URI.create(broker.clientUrl()),
           new Call(method, path, "*/*", V2, body.getBytes(StandardCharsets.UTF_8)),
           PATIENCE);
     } catch (InterruptedException e) {

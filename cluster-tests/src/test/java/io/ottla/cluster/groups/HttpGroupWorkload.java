@@ -2,11 +2,15 @@ package io.ottla.cluster.groups;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.ottla.broker.coordinator.StatePartition;
 import io.ottla.cli.client.HttpTransport;
 import io.ottla.cluster.faults.ClientThreads;
 import io.ottla.cluster.faults.Workload;
 import io.ottla.cluster.faults.WorkloadContext;
 import io.ottla.cluster.kit.BrokerApi.KeyedValue;
+import io.ottla.cluster.kit.Node;
+import io.ottla.cluster.kit.TopicView;
+import io.ottla.cluster.kit.UnansweredException;
 import io.ottla.cluster.kit.Waiting;
 import io.ottla.cluster.kit.WriteOutcome;
 import java.time.Duration;
@@ -24,6 +28,10 @@ import java.util.function.BooleanSupplier;
  * The members of a group poll through random brokers and commit automatically. Some members leave, some are killed, and
  * some stall beyond their session. Every record must be delivered, no partition may have two owners, and no poll may
  * fail while only one broker is down.
+ *
+ * <p>On a saturated machine, a second broker can fall so far behind that it leaves the ISR. The coordinator then has
+ * fewer than {@code min.insync.replicas} and must reject polls, so such polls are only counted. So are the polls that
+ * have spent their time in a paused broker.
  */
 @Workload.Requires(settings = "group.consumer.session.timeout.ms=" + HttpGroupWorkload.SESSION_MS)
 final class HttpGroupWorkload implements Workload {
@@ -39,9 +47,12 @@ final class HttpGroupWorkload implements Workload {
   private final HttpTransport transport;
   private final GroupHistory history = new GroupHistory(Duration.ofMillis(SESSION_MS).toNanos());
   private final Queue<String> unexpected = new ConcurrentLinkedQueue<>();
+  private final AtomicInteger unavoidable = new AtomicInteger();
   private final AtomicInteger names = new AtomicInteger();
   private final AtomicInteger values = new AtomicInteger();
   private final AtomicLong delivered = new AtomicLong();
+  /** When a broker last reported a single in-sync replica for the partition of the group's coordinator. */
+  private volatile long singleReplicaAt = Long.MIN_VALUE;
 
   HttpGroupWorkload(WorkloadContext context) {
     this.context = context;
@@ -58,6 +69,8 @@ final class HttpGroupWorkload implements Workload {
       threads.start("group-member-" + i, this::runMember);
     }
     threads.start("group-offsets", this::queryOffsets);
+    context.run().cluster().brokers()
+        .forEach(broker -> threads.start("group-replicas-" + broker.id(), _ -> watchReplicas(broker)));
   }
 
   private GroupMember member(String name, Random random) {
@@ -81,9 +94,8 @@ final class HttpGroupWorkload implements Workload {
       long start = System.nanoTime();
       GroupMember.Polled polled = member.poll(POLL_MS);
       delivered.addAndGet(polled.records());
-      String error = polled.refusal();
-      if (error != null && (context.run().mustHaveServedSince(start) || !error.startsWith("503 "))) {
-        unexpected.add(Instant.now() + " " + error);
+      if (polled.refusal() != null) {
+        onFailedPoll(polled.broker(), polled.refusal(), start);
       }
       threads.pace(random, 500);
       if (threads.isProducing() && random.nextInt(100) == 0) {
@@ -92,6 +104,34 @@ final class HttpGroupWorkload implements Workload {
     }
     if (random.nextBoolean()) {
       member.leave();
+    }
+  }
+
+  private void onFailedPoll(Node broker, String error, long start) {
+    if (error.startsWith("503 ") && !context.run().mustHaveServedSince(start)) {
+      return;
+    }
+    if (error.startsWith("503 ") && (singleReplicaAt > start || broker.wasPausedAfter(start))) {
+      unavoidable.incrementAndGet();
+    } else {
+      unexpected.add(Instant.now() + " " + broker + " after " + Duration.ofNanos(System.nanoTime() - start).toMillis()
+          + " ms: " + error);
+    }
+  }
+
+  private void watchReplicas(Node broker) {
+    Waiting.pause(POLL_MS);
+    if (!context.run().mustHaveServedSince(System.nanoTime())) {
+      return;
+    }
+    try {
+      List<TopicView.Partition> partitions =
+          context.run().cluster().api(broker).describe("__consumer_offsets").partitions();
+      if (partitions.get(StatePartition.partitionOf(GROUP, partitions.size())).inSync().size() < 2) {
+        singleReplicaAt = System.nanoTime();
+      }
+    } catch (UnansweredException e) {
+      // The other brokers report the ISR while this one is down.
     }
   }
 
@@ -119,6 +159,6 @@ final class HttpGroupWorkload implements Workload {
     assertThat(history.sharedPartitions()).as("partitions with two owners").isEmpty();
     assertThat(history.lostCommits()).as("lost commits").isEmpty();
     assertThat(unexpected).as("failed polls").isEmpty();
-    return history.toString();
+    return history + "; " + unavoidable + " polls failed in a paused broker or with one in-sync replica";
   }
 }

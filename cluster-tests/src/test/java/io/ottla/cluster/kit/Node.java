@@ -34,6 +34,7 @@ public final class Node {
   private volatile @Nullable ProcessHandle process;
   private volatile boolean mustRun;
   private volatile boolean exitedUnexpectedly;
+  private volatile long pausedAt = Long.MIN_VALUE;
   private int starts;
 
   /** @param starter builds the command line that starts the node */
@@ -167,6 +168,12 @@ public final class Node {
   /** Pauses the process with SIGSTOP. Its connections stay open. */
   public void pause() {
     NodeProcess.signal(running(), "STOP");
+    pausedAt = System.nanoTime();
+  }
+
+  /** Returns whether a pause has begun after the given {@link System#nanoTime}. */
+  public boolean wasPausedAfter(long nanos) {
+    return pausedAt > nanos;
   }
 
   /** Resumes the process with SIGCONT. */
