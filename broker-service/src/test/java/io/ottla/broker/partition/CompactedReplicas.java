@@ -5,11 +5,14 @@ import io.ottla.broker.log.PartitionLog;
 import io.ottla.broker.log.TransactionalLogs;
 import io.ottla.broker.partition.GuardedCluster.Node;
 import io.ottla.broker.replica.LeaderReplica;
+import io.ottla.common.disk.DirectoryIo;
 import io.ottla.common.id.TopicIdPartition;
 import io.ottla.common.metadata.MetadataImage;
 import io.ottla.common.metadata.MetadataRecord;
 import io.ottla.common.record.Compression;
 import io.ottla.common.record.TransactionMarker;
+import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.nio.ByteBuffer;
 import java.util.List;
 import java.util.NavigableMap;
@@ -93,6 +96,18 @@ public final class CompactedReplicas {
     }
     leader.compact();
     leader.replica.advanceRemovalHorizon(Long.MAX_VALUE);
+  }
+
+  /** Runs the action while the leader's disk counts as hung. */
+  public void whileDiskHangs(Runnable action) {
+    try {
+      cluster.leader().replica.dir().io().run(() -> {
+        cluster.diskClockMs.addAndGet(DirectoryIo.LONG_STALL_MS);
+        action.run();
+      });
+    } catch (IOException e) {
+      throw new UncheckedIOException(e);
+    }
   }
 
   /** Elects a leader, which loses the records that it has not fetched yet. */

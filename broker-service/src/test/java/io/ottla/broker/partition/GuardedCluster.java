@@ -17,8 +17,8 @@ import io.ottla.broker.log.LogConfigs;
 import io.ottla.broker.log.LogStore;
 import io.ottla.broker.log.MemoryDisk;
 import io.ottla.broker.log.PartitionLog;
-import io.ottla.broker.log.cleaner.Cleaning;
 import io.ottla.broker.log.cleaner.Cleaning.CleaningLimits;
+import io.ottla.broker.log.cleaner.Cleaning;
 import io.ottla.broker.log.epoch.EpochEnd;
 import io.ottla.broker.log.guard.GuardBudget;
 import io.ottla.broker.log.guard.GuardLimits;
@@ -32,6 +32,7 @@ import io.ottla.broker.replica.PartitionReplica;
 import io.ottla.broker.replica.PartitionView;
 import io.ottla.broker.replica.ReplicationSettings;
 import io.ottla.broker.replica.port.BrokerStates;
+import io.ottla.common.disk.DirectoryIo;
 import io.ottla.common.error.ErrorCode;
 import io.ottla.common.id.TopicIdPartition;
 import io.ottla.common.metadata.MetadataImage;
@@ -55,6 +56,7 @@ import java.util.Random;
 import java.util.TreeMap;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.atomic.LongAdder;
 
 /**
@@ -70,6 +72,8 @@ final class GuardedCluster {
 
   final MetadataLog metadata = MetadataLog.withBrokers(3);
   final LongAdder replays = new LongAdder();
+  /** The clock that measures how long a file operation has been running. */
+  final AtomicLong diskClockMs = new AtomicLong();
   final TopicIdPartition id;
   private final Map<Integer, Node> nodes = new TreeMap<>();
   private final List<Runnable> timeouts = new ArrayList<>();
@@ -197,7 +201,9 @@ final class GuardedCluster {
       PartitionContext context = new PartitionContext(clock, session, this, true, purgatory, _ -> {}, (_, _) -> {},
           (_, e) -> fail(e), GuardedCluster::fail, new LongAdder(), new PartitionObserver() {});
       replica = new LocalReplica(id, "orders",
-          new LogDir("dir", new UUID(2, broker), store, new DirectoryState(disk), List.of()), log,
+          new LogDir("dir", new UUID(2, broker), store, new DirectoryState(disk), List.of(),
+              new DirectoryIo("dir", diskClockMs::get), "disk"),
+          log,
           new PartitionReplica(broker, log, highWatermark, new ReplicationSettings(true, 10_000), (_, _) -> {}),
           context);
       partition = new Partition(replica, context);

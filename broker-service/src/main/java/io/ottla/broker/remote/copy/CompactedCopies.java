@@ -2,6 +2,7 @@ package io.ottla.broker.remote.copy;
 
 import io.ottla.broker.partition.CompactedLeader;
 import io.ottla.broker.partition.LocalReplica;
+import io.ottla.broker.remote.bucket.TransferWorkers;
 import io.ottla.broker.remote.status.RemoteTask;
 import io.ottla.broker.runtime.BrokerView;
 import io.ottla.common.error.ErrorCode;
@@ -19,8 +20,6 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
-import java.util.concurrent.ExecutorService;
-import java.util.concurrent.Executors;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
@@ -35,7 +34,7 @@ public final class CompactedCopies implements RemoteTask, AutoCloseable {
   private final Supplier<? extends Collection<LocalReplica>> replicas;
   private final CopyServices services;
   private final ScheduledExecutorService timer = NodeThreads.timer("ottla-copies");
-  private final ExecutorService workers = Executors.newFixedThreadPool(THREADS, NodeThreads.daemons("ottla-copy-io"));
+  private final TransferWorkers workers = new TransferWorkers("ottla-copy-io", THREADS);
   private Map<TopicIdPartition, CopyJob> jobs = Map.of();
   private boolean closed;
 
@@ -48,6 +47,7 @@ public final class CompactedCopies implements RemoteTask, AutoCloseable {
 
   public void start() {
     var _ = timer.scheduleWithFixedDelay(this::reconcile, RECONCILE_MS, RECONCILE_MS, TimeUnit.MILLISECONDS);
+    var _ = timer.scheduleWithFixedDelay(workers::replaceBlockedThreads, 1, 1, TimeUnit.SECONDS);
   }
 
   /** Starts and stops jobs according to the metadata, and returns the current ones. Takes no lock of a replica. */
@@ -77,7 +77,8 @@ public final class CompactedCopies implements RemoteTask, AutoCloseable {
   private CopyJob jobFor(LocalReplica replica, int leaderEpoch, long generation) {
     CopyJob job = jobs.get(replica.id());
     if (job == null || !job.isFor(replica, leaderEpoch, generation)) {
-      job = new CopyJob(new CompactedLeader(replica, leaderEpoch), generation, broker, services, workers);
+      job = new CopyJob(new CompactedLeader(replica, leaderEpoch), generation, broker, services,
+          workers.onDisk(replica.dir()::isHung));
       job.start();
     }
     return job;
@@ -120,6 +121,6 @@ public final class CompactedCopies implements RemoteTask, AutoCloseable {
     closed = true;
     timer.shutdown();
     reconcile();
-    workers.shutdown();
+    workers.release();
   }
 }

@@ -36,6 +36,7 @@ final class CopyJob implements Steps {
   private static final long MAX_RETRY_MS = 30_000;
   private static final long MAX_REPLACED_RETRY_MS = 600_000;
   private static final long REPLICATION_POLL_MS = 10;
+  private static final long HUNG_DISK_POLL_MS = 1_000;
 
   private final CompactedLeader leader;
   private final TopicIdPartition id;
@@ -195,16 +196,25 @@ final class CopyJob implements Steps {
   @Override
   public void run(Runnable step) {
     try {
-      CompletableFuture.runAsync(() -> {
-        requireRunning();
-        step.run();
-      }, workers).join();
+      while (!CompletableFuture.supplyAsync(() -> runUnlessHung(step), workers).join()) {
+        LockSupport.parkNanos(TimeUnit.MILLISECONDS.toNanos(HUNG_DISK_POLL_MS));
+      }
     } catch (CompletionException e) {
       if (e.getCause() instanceof Error error) {
         throw error;
       }
       throw e.getCause() instanceof RuntimeException cause ? cause : e;
     }
+  }
+
+  /** A step on a hung disk would block one more thread. */
+  private boolean runUnlessHung(Runnable step) {
+    requireRunning();
+    boolean responds = !leader.replica().dir().isHung();
+    if (responds) {
+      step.run();
+    }
+    return responds;
   }
 
   @Override

@@ -7,13 +7,15 @@ import io.ottla.broker.log.LogFailedException;
 import io.ottla.broker.log.SliceGoneException;
 import io.ottla.broker.partition.LeaderOffsets;
 import io.ottla.broker.partition.LocalReplica;
-import io.ottla.broker.remote.status.RemoteStatus;
+import io.ottla.broker.remote.bucket.TransferWorkers;
 import io.ottla.broker.remote.status.RemoteStatus.Activity;
+import io.ottla.broker.remote.status.RemoteStatus;
 import io.ottla.broker.remote.status.RemoteTask;
-import io.ottla.broker.remote.store.RemoteCommits;
 import io.ottla.broker.remote.store.RemoteCommits.Kind;
 import io.ottla.broker.remote.store.RemoteCommits.Outcome;
+import io.ottla.broker.remote.store.RemoteCommits;
 import io.ottla.broker.runtime.BrokerView;
+import io.ottla.common.disk.DirectoryIo;
 import io.ottla.common.error.ErrorCode;
 import io.ottla.common.id.TopicIdPartition;
 import io.ottla.common.metadata.MetadataImage;
@@ -28,10 +30,8 @@ import java.util.Collection;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.ScheduledThreadPoolExecutor;
 import java.util.concurrent.Semaphore;
-import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Supplier;
@@ -65,8 +65,7 @@ public final class RemoteUploads implements RemoteTask, AutoCloseable {
   private final Semaphore garbageCapacity = new Semaphore(MAX_GARBAGE_KEYS);
   private final Map<TopicIdPartition, Task> tasks = new ConcurrentHashMap<>();
   private final ScheduledThreadPoolExecutor timer = NodeThreads.timer("ottla-upload-timer");
-  private final ThreadPoolExecutor workers = new ThreadPoolExecutor(WORKERS, WORKERS, 1, TimeUnit.MINUTES,
-      new LinkedBlockingQueue<>(), NodeThreads.daemons("ottla-upload"));
+  private final TransferWorkers workers = new TransferWorkers("ottla-upload", WORKERS);
   private volatile boolean closed;
 
   public RemoteUploads(UploadContext context, BrokerView view, Supplier<Now> clock, RandomSource random,
@@ -77,7 +76,6 @@ public final class RemoteUploads implements RemoteTask, AutoCloseable {
     this.replicas = replicas;
     this.commits = commits;
     this.deletions = new TopicDeletions(view, cluster, context, request -> controllers.get().administer(request, null));
-    workers.allowCoreThreadTimeOut(true);
   }
 
   public void start() {
@@ -85,6 +83,7 @@ public final class RemoteUploads implements RemoteTask, AutoCloseable {
         timer.scheduleWithFixedDelay(this::check, context.intervalMs(), context.intervalMs(), TimeUnit.MILLISECONDS);
     var _ = timer.scheduleWithFixedDelay(this::checkAdoptions, ADOPTION_POLL_MS, ADOPTION_POLL_MS,
         TimeUnit.MILLISECONDS);
+    var _ = timer.scheduleWithFixedDelay(workers::replaceBlockedThreads, 1, 1, TimeUnit.SECONDS);
   }
 
   /** Starts or retries an adoption before the next regular check, because the partition's producers wait for it. */
@@ -198,7 +197,7 @@ public final class RemoteUploads implements RemoteTask, AutoCloseable {
   public void close() {
     closed = true;
     timer.shutdown();
-    workers.setKeepAliveTime(1, TimeUnit.MILLISECONDS);
+    workers.release();
   }
 
   /** Serializes the steps of one partition. */
@@ -225,7 +224,9 @@ public final class RemoteUploads implements RemoteTask, AutoCloseable {
     @Nullable
     Leader leader() {
       LocalReplica current = replica;
-      LeaderOffsets offsets = current.leads() && !current.dir().isHung() ? current.leaderOffsets() : null;
+      LeaderOffsets offsets = !current.leads() || current.dir().isHung() ? null
+          : current.lock().<@Nullable LeaderOffsets>unlessStalled(DirectoryIo.LONG_STALL_MS, current::leaderOffsets,
+              () -> null);
       return offsets == null ? null : new Leader(current.log(), offsets, current::fenceForAdoption);
     }
 
@@ -256,7 +257,7 @@ public final class RemoteUploads implements RemoteTask, AutoCloseable {
       again = busy;
       if (!busy) {
         busy = true;
-        workers.execute(this::step);
+        workers.onDisk(replica.dir()::isHung).execute(this::step);
       }
     }
 

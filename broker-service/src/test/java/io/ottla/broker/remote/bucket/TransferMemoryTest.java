@@ -4,7 +4,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.ottla.broker.remote.bucket.BucketException.Reason;
+import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicReference;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -31,6 +33,38 @@ class TransferMemoryTest {
     });
     upload.get().join();
     assertThat(stored.keys()).contains("large");
+  }
+
+  @Test
+  void aHungDiskKeepsNeitherTheMemoryNorTheThreadsFromOtherDisksAndStartsNoTransfer() {
+    TransferWorkers workers = new TransferWorkers("test", 2);
+    AtomicBoolean hangs = new AtomicBoolean();
+    CompletableFuture<Void> reading = new CompletableFuture<>();
+    CompletableFuture<Void> diskResponds = new CompletableFuture<>();
+    CompletableFuture<Void> blocked = CompletableFuture.runAsync(() -> memory.hold(10 * MIB, () -> {
+      reading.complete(null);
+      diskResponds.join();
+    }), workers.onDisk(hangs::get));
+    reading.join();
+    CompletableFuture<Void> waiting =
+        CompletableFuture.runAsync(() -> bucket.put("waiting", LARGE), workers.onDisk(hangs::get));
+    while (!memory.hasWaiters()) {
+      Thread.yield();
+    }
+    CompletableFuture<Void> healthy =
+        CompletableFuture.runAsync(() -> bucket.put("healthy", LARGE), workers.onDisk(() -> false));
+
+    hangs.set(true);
+    workers.replaceBlockedThreads();
+    assertThat(healthy).succeedsWithin(Duration.ofSeconds(10));
+    assertThat(stored.keys()).containsExactly("healthy");
+
+    hangs.set(false);
+    workers.replaceBlockedThreads();
+    diskResponds.complete(null);
+    CompletableFuture.allOf(blocked, waiting).join();
+    assertThat(stored.keys()).contains("waiting");
+    workers.release();
   }
 
   @Test

@@ -76,6 +76,31 @@ class CompactedCopiesTest {
   }
 
   @Test
+  @Timeout(value = 30, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
+  void aCopyWhoseDiskHangsLeavesTheMemoryToOtherTransfersAndContinuesAfterwards() {
+    replicas.write("a=1");
+    try (var _ = source.bucket.hang(request -> request.operation() == Operation.PUT)) {
+      while (source.bucket.requests().stream().noneMatch(request -> request.operation() == Operation.PUT)) {
+        assertThatThrownBy(() -> copies.sync(Duration.ofMillis(20))).hasMessageContaining("still in progress");
+      }
+      replicas.whileDiskHangs(() -> source.memory.hold(Long.MAX_VALUE, () -> {}));
+    }
+    copies.sync(LONG);
+    assertThat(source.copied().values()).containsExactly("a=1");
+  }
+
+  @Test
+  void aHungDiskDefersTheStepsOfACopy() {
+    replicas.write("a=1");
+    replicas.whileDiskHangs(() -> {
+      assertThatThrownBy(() -> copies.sync(Duration.ofMillis(200))).hasMessageContaining("still in progress");
+      assertThat(source.bucket.requests()).isEmpty();
+    });
+    copies.sync(LONG);
+    assertThat(source.copied().values()).containsExactly("a=1");
+  }
+
+  @Test
   void failingListingsDoNotStopTheCopies() {
     source.bucket.fail(Reason.DENIED, request -> request.operation() == Operation.LIST);
     replicas.write("a=1");
