@@ -62,6 +62,8 @@ class RemoteStatusWiring {
             () -> Optional.ofNullable(replica.leaderOffsets())
                 .map(at -> new LocalLog(at.localStart(), at.lastStableOffset(), replica.log().sizeInBytes())),
             Optional::empty).ifPresent(log -> logs.put(replica.id(), log));
+      } else if (topics.test(replica.id().topicId()) && replica.awaitingProducers() != null) {
+        logs.put(replica.id(), new LocalLog(replica.uploadedEnd(), replica.uploadedEnd(), 0)); // to show its error
       }
     }
     return logs;

@@ -13,6 +13,7 @@ import io.ottla.common.record.ProducerHeader;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.OptionalLong;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -102,6 +103,18 @@ public final class LogProducers implements ReplicaLog.Producers {
     }
     try {
       return producers.page(cursor, highWatermark, maxBytes);
+    } catch (StorageFullException e) {
+      throw segments.full(e);
+    } catch (IOException | MalformedBatchException e) {
+      throw segments.failed("cannot read the state of evicted producers", e);
+    }
+  }
+
+  /** See {@link ProducerTracker#export}. The caller must serialize this call with the changes to the log. */
+  public ProducerCursor export(ProducerCursor cursor, int maxBytes, Consumer<ByteBuffer> pages) {
+    segments.checkUsable();
+    try {
+      return producers.export(cursor, maxBytes, pages);
     } catch (StorageFullException e) {
       throw segments.full(e);
     } catch (IOException | MalformedBatchException e) {

@@ -18,6 +18,8 @@ import io.ottla.common.error.ErrorCode;
 import io.ottla.common.error.OttlaException;
 import io.ottla.common.id.TopicIdPartition;
 import io.ottla.common.metadata.remote.RemoteLog;
+import java.nio.ByteBuffer;
+import java.util.List;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Consumer;
 import java.util.function.LongPredicate;
@@ -70,6 +72,8 @@ public final class LocalReplica {
   private boolean roleUnknown;
   /** Written under the lock. */
   private volatile boolean leads;
+  /** Written under the lock. */
+  private volatile boolean awaitsProducers;
   /** The lag of the slowest follower at the last ISR check, or 0 if this replica is not the leader. */
   private volatile long followerLag;
   /**
@@ -102,6 +106,26 @@ public final class LocalReplica {
    * replica ignores the metadata. If this method throws, the replica has no role until a later call succeeds.
    */
   public Transition apply(PartitionView view) {
+    return apply(view, () -> core.apply(view, context.clock().millis()));
+  }
+
+  /** See {@link PartitionReplica#awaitingProducers}. Takes no lock. */
+  public @Nullable PartitionView awaitingProducers() {
+    return awaitsProducers && serves() ? applied : null;
+  }
+
+  /** See {@link PartitionReplica#leadFromRemoteEnd}. If this method throws, the caller must retry. */
+  public boolean leadFromRemoteEnd(PartitionView awaited, @Nullable List<ByteBuffer> pages) {
+    return lock.call(() -> {
+      PartitionView view = core.awaitingProducers();
+      return view != null && view.state().leaderEpoch() >= Math.max(newestLeaderEpoch, deferredLeaderEpoch)
+          && apply(view, () -> core.leadFromRemoteEnd(awaited, pages, context.clock().millis())
+              ? Transition.BECAME_LEADER
+              : Transition.IGNORED) == Transition.BECAME_LEADER;
+    });
+  }
+
+  private Transition apply(PartitionView view, Supplier<Transition> change) {
     Transition transition;
     lock.lock();
     try {
@@ -112,8 +136,9 @@ public final class LocalReplica {
       wasInSync |= isInSync(view);
       hasLeader = view.state().hasLeader();
       roleUnknown = false;
-      transition = applyLocked(view);
+      transition = applyLocked(view, change);
       leads = core.leader() != null;
+      awaitsProducers = core.awaitingProducers() != null;
     } catch (LogFailedException e) {
       failed(e);
       return Transition.IGNORED;
@@ -133,12 +158,12 @@ public final class LocalReplica {
     return transition;
   }
 
-  private Transition applyLocked(PartitionView view) {
+  private Transition applyLocked(PartitionView view, Supplier<Transition> change) {
     LeaderReplica before = core.leader();
     boolean led = before != null;
     int isrBefore = before == null ? 0 : before.view().state().isr().size();
     long endBefore = log.logEndOffset();
-    Transition transition = core.apply(view, context.clock().millis());
+    Transition transition = change.get();
     if (transition != Transition.IGNORED) {
       applied = view;
     }
@@ -584,6 +609,11 @@ public final class LocalReplica {
               + "of " + id);
     }
     LeaderReplica leader = currentLeader();
+    if (leader == null && awaitingProducers() != null) {
+      throw ErrorCode.LEADER_NOT_AVAILABLE.exception("The leader of " + topic + "-" + id.partition() + " must first "
+          + "load the producer state from the bucket. Retry the request. If this error persists, "
+          + "`ottla storage status` shows the cause.");
+    }
     if (leader == null) {
       throw new OttlaException(ErrorCode.NOT_LEADER,
           "broker " + context.session().brokerId() + " does not lead " + id);

@@ -21,7 +21,7 @@ public final class ReplicaLock {
     this.waiters = waiters;
   }
 
-  void run(Runnable action) {
+  public void run(Runnable action) {
     lock.lock();
     try {
       action.run();

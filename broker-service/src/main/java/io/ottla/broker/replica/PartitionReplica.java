@@ -2,10 +2,15 @@ package io.ottla.broker.replica;
 
 import io.ottla.broker.log.ReplicaLog;
 import io.ottla.broker.log.epoch.EpochEnd;
+import io.ottla.broker.log.producer.ProducerCursor;
 import io.ottla.broker.replica.ReplicaContext.HighWatermark;
 import io.ottla.broker.replica.ReplicaRole.IdleReplica;
 import io.ottla.broker.replica.port.ReplicaAlarms;
 import io.ottla.common.metadata.remote.RemoteLog;
+import java.nio.ByteBuffer;
+import java.util.List;
+import java.util.Objects;
+import java.util.function.LongConsumer;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -16,7 +21,7 @@ import org.jspecify.annotations.Nullable;
  * <li>Other metadata with the same leader epoch keeps the role and updates the ISR, the replicas and the minimum ISR
  * size.
  * <li>A higher leader epoch with this broker as leader creates a new {@link LeaderReplica}, even if this broker was
- * already the leader.
+ * already the leader. If the log lacks uploaded records, the replica is idle until {@link #leadFromRemoteEnd}.
  * <li>A higher leader epoch with another leader creates a {@link FollowerReplica}. The log is not truncated yet.
  * <li>A higher leader epoch without a leader, or without this broker among the replicas, creates an
  * {@link IdleReplica}.
@@ -106,6 +111,9 @@ public final class PartitionReplica {
     if (view.leaderEpoch() < current.leaderEpoch() || view.partitionEpoch() < current.view().partitionEpoch()) {
       return Transition.IGNORED;
     }
+    if (awaitingProducers() != null && !needsProducers(view)) { // for example, tiering was disabled
+      return begin(view, nowMs);
+    }
     context.copy().onMetadata(view, context.brokerId());
     switch (current) {
       case LeaderReplica leader -> leader.update(view);
@@ -118,10 +126,13 @@ public final class PartitionReplica {
   private Transition begin(PartitionView view, long nowMs) {
     context.copy().onMetadata(view, context.brokerId());
     if (view.leader() == context.brokerId()) {
-      continueRemoteLog(view);
-      // Record the epoch before serving any request, because followers need its start offset.
-      context.log().startEpoch(view.leaderEpoch());
-      role = roles.leader(context, view, nowMs);
+      // Idempotency keys are scoped to the topic id, and a restored topic has a new id.
+      boolean restored = context.log().logEndOffset() == 0 && !view.recovering() && !view.quorumRecovered();
+      if (needsProducers(view) && !restored) {
+        role = new IdleReplica(view);
+      } else {
+        lead(view, nowMs, end -> context.log().producers().resetWithoutProducers(end, false));
+      }
       return Transition.BECAME_LEADER;
     }
     if (!view.state().hasLeader() || !view.isReplica(context.brokerId())) {
@@ -133,27 +144,74 @@ public final class PartitionReplica {
   }
 
   /**
-   * Makes a new leader's log a continuation of the remote log, so that no uploaded offset is used twice. Only an
-   * unclean election, a quorum recovery or a restore can make a reset necessary.
+   * Returns the metadata if this replica is elected, but needs the producer state at the remote end before it leads.
+   * Its log is unchanged until then, so a restart or another election needs no record of the wait.
    */
-  private void continueRemoteLog(PartitionView view) {
-    RemoteLog remote = view.remote();
-    if (remote == null) {
-      return;
+  public @Nullable PartitionView awaitingProducers() {
+    return role instanceof IdleReplica(PartitionView view) && view.leader() == context.brokerId() ? view : null;
+  }
+
+  /**
+   * Resets the log to the remote end and starts to lead, unless the leader epoch or the remote end has changed.
+   *
+   * @param awaited the earlier result of {@link #awaitingProducers}
+   * @param pages the producer state at the remote end in the form of a transfer, or null if it is lost
+   * @return whether this call has made the replica the leader
+   */
+  public boolean leadFromRemoteEnd(PartitionView awaited, @Nullable List<ByteBuffer> pages, long nowMs) {
+    PartitionView view = awaitingProducers();
+    if (view == null || view.leaderEpoch() != awaited.leaderEpoch()
+        || !Objects.equals(view.remote(), awaited.remote())) {
+      return false;
     }
-    if (context.log().logEndOffset() < remote.endOffset()
-        || (view.remoteVerified() && roles.contradicts(context.log(), remote))) {
-      if (remote.isEmpty()) {
-        context.log().truncation().resetTo(remote.endOffset());
-      } else {
-        // Idempotency keys are scoped to the topic id, and a restored topic has a new id.
-        boolean restored = context.log().logEndOffset() == 0 && !view.recovering() && !view.quorumRecovered();
-        context.log().producers().resetWithoutProducers(remote.endOffset(), !restored);
+    ReplicaLog.Producers producers = context.log().producers();
+    lead(view, nowMs, end -> {
+      if (pages == null) {
+        producers.resetWithoutProducers(end, true);
+        return;
       }
-      context.highWatermark().limitTo(remote.endOffset());
+      ProducerCursor cursor = ProducerCursor.first(end);
+      for (ByteBuffer page : pages) {
+        cursor = producers.stageProducers(cursor, page);
+      }
+      producers.resetWithStagedProducers(end);
+    });
+    return true;
+  }
+
+  /** Only an unclean election, a quorum recovery or a restore can make a leader's log lack uploaded records. */
+  private boolean needsReset(PartitionView view, RemoteLog remote) {
+    return context.log().logEndOffset() < remote.endOffset()
+        || (view.remoteVerified() && roles.contradicts(context.log(), remote));
+  }
+
+  private boolean needsProducers(PartitionView view) {
+    RemoteLog remote = view.remote();
+    return remote != null && !remote.isEmpty() && needsReset(view, remote);
+  }
+
+  /**
+   * Makes the log a continuation of the remote log, so that no uploaded offset is used twice, and starts to lead.
+   *
+   * @param reset resets the log to the end of a remote log that has records
+   */
+  private void lead(PartitionView view, long nowMs, LongConsumer reset) {
+    RemoteLog remote = view.remote();
+    if (remote != null) {
+      if (needsReset(view, remote)) {
+        if (remote.isEmpty()) {
+          context.log().truncation().resetTo(remote.endOffset());
+        } else {
+          reset.accept(remote.endOffset());
+        }
+        context.highWatermark().limitTo(remote.endOffset());
+      }
+      context.highWatermark()
+          .advanceTo(Math.max(context.log().logStartOffset(), Math.max(remote.startOffset(), view.uploadedEnd())));
     }
-    context.highWatermark()
-        .advanceTo(Math.max(context.log().logStartOffset(), Math.max(remote.startOffset(), view.uploadedEnd())));
+    // Record the epoch before serving any request, because followers need its start offset.
+    context.log().startEpoch(view.leaderEpoch());
+    role = roles.leader(context, view, nowMs);
   }
 
   /**

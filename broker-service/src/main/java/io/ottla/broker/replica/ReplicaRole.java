@@ -9,7 +9,10 @@ public sealed interface ReplicaRole permits LeaderReplica, FollowerReplica, Repl
 
   PartitionView view();
 
-  /** The role of a replica whose partition has no leader. The replica neither fetches nor serves requests. */
+  /**
+   * The role of a replica whose partition has no leader, or that is elected and cannot lead yet. The replica neither
+   * fetches nor serves requests.
+   */
   record IdleReplica(PartitionView view) implements ReplicaRole {
     @Override
     public int leaderEpoch() {

@@ -9,8 +9,10 @@ import io.ottla.broker.log.MemoryDisk;
 import io.ottla.broker.log.PartitionLog;
 import io.ottla.broker.log.cleaner.RetentionPlan;
 import io.ottla.broker.log.epoch.EpochEnd;
+import io.ottla.broker.log.guard.GuardExport;
 import io.ottla.broker.log.guard.GuardMatch;
 import io.ottla.broker.log.port.PartitionMetadata;
+import io.ottla.broker.log.producer.ProducerCursor;
 import io.ottla.broker.replica.port.BrokerStates;
 import io.ottla.common.id.TopicIdPartition;
 import io.ottla.common.metadata.LeaderRecoveryState;
@@ -55,7 +57,9 @@ final class TieredSim implements BrokerStates {
   private int leaderEpoch;
   private int partitionEpoch;
   private long requests;
-  /** The offset from which every in-sync replica must recognize retries. An unclean election raises it. */
+  /** The producer state at the remote end. */
+  private List<ByteBuffer> uploadedState = List.of();
+  /** The offset from which every in-sync replica must recognize retries. It rises if the bucket loses the state. */
   private long retriesFrom;
   private int resets;
 
@@ -105,6 +109,13 @@ final class TieredSim implements BrokerStates {
     long end = leader.core.highWatermark() - random.nextInt(3);
     if (end > remote.endOffset()) {
       remote = new RemoteLog(1, "manifest", remote.startOffset(), end, leader.log.epochOf(end - 1), 0);
+      uploadedState = new ArrayList<>();
+      for (ProducerCursor cursor = ProducerCursor.first(end); !cursor.isAtSessions();) {
+        cursor = leader.log.producers().export(cursor, 2_000, uploadedState::add);
+      }
+      GuardExport guards = new GuardExport(leader.log.guards(), end, uploadedState::add);
+      guards.copy();
+      guards.finish();
     }
   }
 
@@ -147,9 +158,11 @@ final class TieredSim implements BrokerStates {
     isr.clear();
     isr.add(next);
     elect(next);
+    if (remote.isEmpty() || next.log.logEndOffset() == 0) {
+      retriesFrom = remote.endOffset(); // the view does not distinguish an empty log from that of a restore
+    }
     nodes.forEach(Node::learn); // otherwise, the old leader could still commit
     committed.subList((int) remote.endOffset(), committed.size()).clear();
-    retriesFrom = next.log.logEndOffset();
   }
 
   private PartitionView view() {
@@ -255,6 +268,12 @@ final class TieredSim implements BrokerStates {
 
     void learn() {
       core.apply(view(), 0);
+      PartitionView awaited = core.awaitingProducers();
+      if (awaited != null) {
+        boolean lost = random.nextInt(4) == 0;
+        assertThat(core.leadFromRemoteEnd(awaited, lost ? null : uploadedState, 0)).isTrue();
+        retriesFrom = lost ? remote.endOffset() : retriesFrom;
+      }
     }
 
     void write() {

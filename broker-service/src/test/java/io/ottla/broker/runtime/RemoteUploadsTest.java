@@ -8,6 +8,7 @@ import io.ottla.broker.catalog.FixedView;
 import io.ottla.broker.catalog.MetadataLog;
 import io.ottla.broker.coordinator.core.Now;
 import io.ottla.broker.lifecycle.ControllerCalls;
+import io.ottla.broker.log.Batches;
 import io.ottla.broker.partition.RetentionHolds;
 import io.ottla.broker.remote.bucket.BucketException.Reason;
 import io.ottla.broker.remote.bucket.MemoryBucket;
@@ -22,6 +23,7 @@ import io.ottla.broker.remote.upload.RemoteUploads;
 import io.ottla.broker.remote.upload.UploadContext;
 import io.ottla.common.id.TopicIdPartition;
 import io.ottla.common.metadata.ConfigResource;
+import io.ottla.common.metadata.LeaderRecoveryState;
 import io.ottla.common.metadata.MetadataImage;
 import io.ottla.common.metadata.MetadataLevel;
 import io.ottla.common.metadata.MetadataRecord;
@@ -36,6 +38,7 @@ import io.ottla.common.wire.admin.CommitRemoteLogsRequest;
 import io.ottla.common.wire.admin.CommitRemoteLogsResponse;
 import io.ottla.common.wire.admin.FinishRemoteDeletionRequest;
 import java.lang.reflect.Proxy;
+import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.util.Collections;
 import java.util.List;
@@ -140,7 +143,7 @@ class RemoteUploadsTest extends SteppedBrokers {
   @Test
   void aSyncUploadsAllPartitionsWithFewRequestsToTheController() {
     UUID topic = tiered(30);
-    beforeCommit = () -> await(() -> bucket.keys().size() >= 90);
+    beforeCommit = () -> await(() -> bucket.keys().size() >= 120);
     uploads.sync(LONG);
     for (int partition = 0; partition < 30; partition++) {
       assertThat(remoteEnd(topic, partition)).isEqualTo(replica(1, topic, partition).highWatermark()).isPositive();
@@ -202,6 +205,29 @@ class RemoteUploadsTest extends SteppedBrokers {
       assertThat(replica(1, topic, 0).awaitsAdoption()).isFalse();
       assertThat(status.partitions()).as("the poll skips the verified partition").containsOnlyKeys(id);
     }
+  }
+
+  @Test
+  void anUncleanLeaderRetriesTheLoadOfTheUploadedProducerStateAndTheStatusExplainsTheWait() {
+    UUID topic = tiered(1);
+    TopicIdPartition id = new TopicIdPartition(topic, 0);
+    ByteBuffer batch = Batches.produced(clockMs.get(), 7, 0, 0, "v");
+    broker(1).manager.append(id, batch.duplicate(), -1, MINUTE_MS).join();
+    uploads.sync(LONG);
+    uploads.close();
+    replica(1, topic, 0).lock().run(() -> replica(1, topic, 0).log().truncation().resetTo(0));
+    change(new MetadataRecord.PartitionChange(topic, 0, null, null, null, null, null, null, 1,
+        LeaderRecoveryState.RECOVERING, null));
+    try (RemoteUploads hourly = uploads(60 * MINUTE_MS)) {
+      try (var _ = bucket.fail(Reason.UNAVAILABLE, _ -> true)) {
+        hourly.start();
+        await(() -> status.partitions().values().stream().anyMatch(progress -> progress.failure() != null));
+        assertThat(requireNonNull(requireNonNull(status.partitions().get(id)).failure()).message())
+            .contains("producer state", "Injected failure", RemoteConfigs.ACCEPT_LOSS);
+      }
+      await(() -> replica(1, topic, 0).leads() && requireNonNull(status.partitions().get(id)).failure() == null);
+    }
+    assertThat(requireNonNull(replica(1, topic, 0).log().appender().duplicateOf(batch)).firstOffset()).isEqualTo(2);
   }
 
   @Test

@@ -4,8 +4,19 @@ import io.ottla.broker.log.PartitionLog;
 import io.ottla.broker.partition.GuardOptions;
 import io.ottla.broker.partition.GuardedOutcome;
 import io.ottla.broker.partition.LocalReplica;
+import io.ottla.broker.partition.RetentionHolds;
+import io.ottla.broker.remote.bucket.MemoryBucket;
+import io.ottla.broker.remote.bucket.RateLimit;
+import io.ottla.broker.remote.status.RemoteStatus;
+import io.ottla.broker.remote.store.CheckpointGate;
+import io.ottla.broker.remote.store.Manifests;
+import io.ottla.broker.remote.store.ObjectUploader;
+import io.ottla.broker.remote.upload.ProducerLoad;
+import io.ottla.broker.remote.upload.UploadContext;
 import io.ottla.common.id.TopicIdPartition;
 import io.ottla.common.metadata.ConfigResource;
+import io.ottla.common.metadata.LeaderRecoveryState;
+import io.ottla.common.metadata.MetadataRecord.PartitionChange;
 import io.ottla.common.metadata.MetadataRecord.RemoteRecord;
 import io.ottla.common.metadata.remote.RemoteLog;
 import io.ottla.common.metadata.remote.RemoteTopic;
@@ -20,12 +31,16 @@ import java.util.concurrent.CompletableFuture;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.BeforeEach;
 
-/** Brokers with a tiered partition. The tests commit its remote log themselves, so there is no bucket. */
+/** Brokers with a tiered partition. The tests commit its remote log themselves, so the bucket is empty. */
 abstract class TieredBrokers extends SteppedBrokers {
   static final int RECORDS = 20;
   static final int SETTLE_MS = 20 * STEP_MS;
 
   final long startMs = System.currentTimeMillis();
+  final MemoryBucket bucket = new MemoryBucket();
+  final UploadContext uploads = new UploadContext(bucket, new Manifests(bucket, 0),
+      new ObjectUploader(bucket, RateLimit.NONE), CheckpointGate.OPEN, RetentionHolds.NONE,
+      new RemoteStatus(() -> nowMs), 1);
   TopicIdPartition id = new TopicIdPartition(new UUID(0, 1), 0);
 
   /** Creates a topic on brokers 1 and 2 whose committed records have expired locally and have idempotency keys. */
@@ -53,6 +68,22 @@ abstract class TieredBrokers extends SteppedBrokers {
   void commit(RemoteLog committed) {
     log.add(new RemoteRecord.Log(id.topicId(), 0, committed));
     publish();
+  }
+
+  void electUncleanly(int broker) {
+    log.add(new PartitionChange(id.topicId(), 0, null, List.of(broker), null, null, null, null, broker,
+        LeaderRecoveryState.RECOVERING, null));
+    publish();
+  }
+
+  /** Lets an elected broker load the producer state, and report its recovery if it then leads. */
+  void loadProducers(int broker) {
+    ProducerLoad.run(replica(broker), uploads, false);
+    if (replica(broker).leads() && state(id.topicId(), 0).leaderRecoveryState() == LeaderRecoveryState.RECOVERING) {
+      log.add(new PartitionChange(id.topicId(), 0, null, null, null, null, null, null, null,
+          LeaderRecoveryState.RECOVERED, null));
+      publish();
+    }
   }
 
   RemoteLog remote() {

@@ -7,8 +7,6 @@ import io.ottla.broker.partition.AppendOutcome;
 import io.ottla.broker.partition.GuardedOutcome;
 import io.ottla.common.error.ErrorCode;
 import io.ottla.common.id.TopicIdPartition;
-import io.ottla.common.metadata.LeaderRecoveryState;
-import io.ottla.common.metadata.MetadataRecord.PartitionChange;
 import io.ottla.common.metadata.MetadataRecord.RemoteRecord;
 import io.ottla.common.metadata.remote.RemoteLog;
 import io.ottla.common.metadata.remote.RemoteTopic;
@@ -58,13 +56,9 @@ class TieredKeysTest extends TieredBrokers {
     Objects.requireNonNull(disks.get(1)).rot(id, FILE, 3);
   }
 
-  private void electUncleanly(int broker) {
-    log.add(new PartitionChange(id.topicId(), 0, null, List.of(broker), null, null, null, null, broker,
-        LeaderRecoveryState.RECOVERING, null));
-    publish();
-    log.add(new PartitionChange(id.topicId(), 0, null, null, null, null, null, null, null,
-        LeaderRecoveryState.RECOVERED, null));
-    publish();
+  private void electWithoutProducerState(int broker) {
+    electUncleanly(broker);
+    loadProducers(broker);
   }
 
   @Test
@@ -162,7 +156,7 @@ class TieredKeysTest extends TieredBrokers {
     changeIsr(id.topicId(), 1, 1);
     write(RECORDS);
     upload(0, RECORDS + 1);
-    electUncleanly(2);
+    electWithoutProducerState(2);
     assertRejectsRetry(RECORDS);
 
     addReplica(id.topicId(), 3);
@@ -175,7 +169,7 @@ class TieredKeysTest extends TieredBrokers {
   void anUncleanLeaderWithAnEmptyLogRejectsARetryUntilTheMinimumWindowHasPassed() {
     upload(0, RECORDS);
     addReplica(id.topicId(), 3);
-    electUncleanly(3);
+    electWithoutProducerState(3);
     assertRejectsRetry(2);
 
     nowMs += MIN_WINDOW_MS;
@@ -188,6 +182,7 @@ class TieredKeysTest extends TieredBrokers {
     log.add(new RemoteRecord.Topic(id.topicId(), RemoteTopic.Kind.TIERED, 2, 1, List.of()),
         new RemoteRecord.Log(id.topicId(), 0, new RemoteLog(2, "manifest", 7, 500, 0, 1)));
     publish();
+    loadProducers(1);
 
     assertRejectsRetry(2);
   }

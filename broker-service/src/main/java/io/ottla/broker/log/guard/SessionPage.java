@@ -26,7 +26,7 @@ import java.util.zip.CRC32C;
 public record SessionPage(List<GuardEntry> requests, long endOffset, long evictedSessionMs, long forgottenKeyMs,
     boolean keysLost) {
   private static final int MAX_REQUESTS = 8 * 1024;
-  private static final int REQUEST_BYTES = Long.BYTES + Integer.BYTES + GuardFormat.BYTES;
+  static final int REQUEST_BYTES = Long.BYTES + Integer.BYTES + GuardFormat.BYTES;
   private static final int HEADER_BYTES = 3 * Long.BYTES + 1;
   private static final int EMPTY_BYTES = HEADER_BYTES + Integer.BYTES;
 

@@ -15,6 +15,7 @@ import java.nio.ByteBuffer;
 import java.util.List;
 import java.util.Objects;
 import java.util.OptionalLong;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -317,12 +318,27 @@ public final class ProducerTracker {
    * instead. Must be serialized with the changes to the log.
    */
   public ByteBuffer page(ProducerCursor cursor, long highWatermark, int maxBytes) throws IOException {
-    ProducerPage.Builder page = new ProducerPage.Builder(cursor, maxBytes);
-    evicted.addTo(page);
-    states().packed().forEach(page::add);
+    ProducerPage.Builder page = select(cursor, maxBytes);
     long committed = Math.max(highWatermark, cursor.startOffset());
     undo.rollBack(page, committed);
     return page.build(committed).encode(budget.nowMs());
+  }
+
+  /**
+   * Like {@link #page}, for a reader that never gets the batches from the cursor's start offset on. Fences replace
+   * those batches, so the page has no open transaction if that offset is stable. Returns the next cursor.
+   */
+  public ProducerCursor export(ProducerCursor cursor, int maxBytes, Consumer<ByteBuffer> pages) throws IOException {
+    ProducerPage page = select(cursor, maxBytes).build(cursor.startOffset());
+    pages.accept(page.encode(budget.nowMs()));
+    return cursor.after(page.lastId());
+  }
+
+  private ProducerPage.Builder select(ProducerCursor cursor, int maxBytes) throws IOException {
+    ProducerPage.Builder page = new ProducerPage.Builder(cursor, maxBytes);
+    evicted.addTo(page);
+    states().packed().forEach(page::add);
+    return page;
   }
 
   /** Stores a leader's page for a later reset, and returns the cursor after it. The first page starts over. */

@@ -15,11 +15,12 @@ import org.jspecify.annotations.Nullable;
 public final class ObjectKeys {
   private static final String LOG = ".log";
   private static final String META = ".meta";
+  private static final String PRODUCERS = ".producers";
   private static final String COPY = "copy/";
   private static final Pattern KEY = Pattern.compile("([^/[:cntrl:]]{1,255})"
       + "/([0-9a-f]{8}(?:-[0-9a-f]{4}){3}-[0-9a-f]{12})/(\\d{1,9})/(copy/)?([^/]+)");
   private static final String TAIL = "-(\\d{1,18})-[0-9a-f]{16}";
-  private static final Pattern DATA = Pattern.compile("(00\\d{18})-(\\d{1,10})" + TAIL + "\\.(log|meta)");
+  private static final Pattern DATA = Pattern.compile("(00\\d{18})-(\\d{1,10})" + TAIL + "\\.(log|meta|producers)");
   private static final Pattern JSON =
       Pattern.compile("(?:detached-)?(manifest|page)-(\\d{1,10})-(\\d{1,18})" + TAIL + "\\.json");
 
@@ -29,6 +30,7 @@ public final class ObjectKeys {
   public enum Type {
     LOG,
     META,
+    PRODUCERS,
     MANIFEST,
     PAGE
   }
@@ -78,6 +80,11 @@ public final class ObjectKeys {
   /** Returns the key of the {@link ObjectMeta} for a key that {@link #log} has returned. */
   public static String meta(String logKey) {
     return logKey.substring(0, logKey.length() - LOG.length()) + META;
+  }
+
+  /** Returns the key of the producer state at the end of the object with a key that {@link #log} has returned. */
+  public static String producers(String logKey) {
+    return logKey.substring(0, logKey.length() - LOG.length()) + PRODUCERS;
   }
 
   /** Returns the prefix of the keys of all manifests in a directory. */

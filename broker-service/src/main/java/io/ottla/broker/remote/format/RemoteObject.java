@@ -17,4 +17,9 @@ public record RemoteObject(String key, long baseOffset, long endOffset, long siz
   public String metaKey() {
     return ObjectKeys.meta(key);
   }
+
+  /** Returns the key of the producer state at the end offset, which only a remote log's last object has. */
+  public String producersKey() {
+    return ObjectKeys.producers(key);
+  }
 }

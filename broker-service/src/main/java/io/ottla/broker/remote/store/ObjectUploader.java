@@ -42,6 +42,7 @@ public final class ObjectUploader {
   private final Bucket bucket;
   private final RateLimit limit;
   private final int chunkBytes;
+  private final RemoteProducers producers;
 
   public ObjectUploader(Bucket bucket, RateLimit limit) {
     this(bucket, limit, ObjectMetaBuilder.DEFAULT_CHUNK_BYTES);
@@ -51,6 +52,11 @@ public final class ObjectUploader {
     this.bucket = bucket;
     this.limit = limit;
     this.chunkBytes = chunkBytes;
+    this.producers = new RemoteProducers(bucket, limit, RemoteProducers.MAX_BYTES);
+  }
+
+  public RemoteProducers producers() {
+    return producers;
   }
 
   /**

@@ -11,6 +11,7 @@ import io.ottla.broker.remote.format.RemoteObject;
 import io.ottla.broker.remote.status.RemoteStatus.Counter;
 import io.ottla.broker.remote.store.Manifests;
 import io.ottla.common.id.TopicIdPartition;
+import io.ottla.common.metadata.remote.RemoteLog;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Deque;
@@ -57,9 +58,9 @@ final class Garbage {
     return queue.isEmpty();
   }
 
-  /** Schedules the deletion of a manifest, and of its objects below the start of its committed successor. */
-  void addSuperseded(String manifest, long newStart, long delayMs) {
-    add(1, delayMs, new Superseded(manifest, newStart));
+  /** Schedules the deletion of a manifest, and of its objects that its committed successor does not need. */
+  void addSuperseded(String manifest, RemoteLog successor, long delayMs) {
+    add(1, delayMs, new Superseded(manifest, successor));
   }
 
   /**
@@ -149,7 +150,13 @@ final class Garbage {
         RemoteObject object = context.manifests().objectAt(manifest, name.number());
         yield object != null && (name.key().equals(object.key()) || name.key().equals(object.metaKey()));
       }
+      case PRODUCERS -> name.key().equals(producersKeyOf(manifest));
     };
+  }
+
+  private @Nullable String producersKeyOf(Manifest manifest) {
+    RemoteObject last = context.manifests().objectAt(manifest, manifest.endOffset() - 1);
+    return last == null ? null : last.producersKey();
   }
 
   /** Deletes an object unless it belongs to another partition, or to a cluster that has not been adopted. */
@@ -167,11 +174,13 @@ final class Garbage {
   private final class Superseded implements Work {
     private final String key;
     private final long newStart;
+    private final long newEnd;
     private long deletedEnd;
 
-    Superseded(String key, long newStart) {
+    Superseded(String key, RemoteLog successor) {
       this.key = key;
-      this.newStart = newStart;
+      this.newStart = successor.startOffset();
+      this.newEnd = successor.endOffset();
     }
 
     @Override
@@ -181,6 +190,10 @@ final class Garbage {
         Manifest manifest = context.manifests().load(key);
         if (manifest.startOffset() < newStart && !deleteObjects(manifest, tiering)) {
           return false;
+        }
+        String producers = producersKeyOf(manifest);
+        if (producers != null && (manifest.endOffset() < newEnd || manifest.endOffset() <= newStart)) {
+          delete(producers, tiering);
         }
         for (PageEntry page : manifest.pages().subList(0, Extent.firstEndingAfter(manifest.pages(), newStart))) {
           delete(page.key(), tiering);

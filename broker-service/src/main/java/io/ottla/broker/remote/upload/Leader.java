@@ -2,9 +2,14 @@ package io.ottla.broker.remote.upload;
 
 import io.ottla.broker.log.PartitionLog;
 import io.ottla.broker.partition.LeaderOffsets;
+import java.util.concurrent.Executor;
 
-/** A leader's log, and its offsets at one moment. */
-record Leader(PartitionLog log, LeaderOffsets offsets, Fence fence) {
+/**
+ * A leader's log, and its offsets at one moment.
+ *
+ * @param locked runs an action in the calling thread, serialized with the changes to the log
+ */
+record Leader(PartitionLog log, LeaderOffsets offsets, Fence fence, Executor locked) {
   /** See {@link io.ottla.broker.partition.LocalReplica#fenceForAdoption}. */
   interface Fence {
     boolean stopAppends(int leaderEpoch, long logEndOffset);

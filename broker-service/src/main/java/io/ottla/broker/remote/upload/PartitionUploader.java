@@ -4,6 +4,7 @@ import io.ottla.broker.log.PartitionLog;
 import io.ottla.broker.remote.format.Manifest;
 import io.ottla.broker.remote.format.ObjectKeys;
 import io.ottla.broker.remote.format.ObjectMetaBuilder.Built;
+import io.ottla.broker.remote.format.RemoteObject;
 import io.ottla.broker.remote.status.RemoteStatus;
 import io.ottla.broker.remote.status.RemoteStatus.Counter;
 import io.ottla.broker.remote.store.Manifests;
@@ -11,8 +12,8 @@ import io.ottla.broker.remote.store.RemoteCommits.Kind;
 import io.ottla.broker.remote.store.RemoteCommits.Outcome;
 import io.ottla.common.id.TopicIdPartition;
 import io.ottla.common.metadata.remote.RemoteLog;
-import io.ottla.common.wire.admin.CommitRemoteLogsRequest.Commit;
 import io.ottla.common.wire.admin.CommitRemoteLogsRequest;
+import io.ottla.common.wire.admin.CommitRemoteLogsRequest.Commit;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
@@ -128,7 +129,7 @@ final class PartitionUploader {
     if (outcome.kind() == Kind.REJECTED) {
       garbage.addOrphans(attempt.created(), attempt.deleteDelayMs());
     } else if (attempt.superseded() != null) {
-      garbage.addSuperseded(attempt.superseded(), attempt.commit().log().startOffset(), attempt.deleteDelayMs());
+      garbage.addSuperseded(attempt.superseded(), attempt.commit().log(), attempt.deleteDelayMs());
     }
   }
 
@@ -260,6 +261,12 @@ final class PartitionUploader {
         manifest = manifest.with(built.object(), built.meta().epochs());
         bytes += built.object().size();
         context.status().add(Counter.UPLOADED_BYTES, built.object().size());
+      }
+      if (!created.isEmpty()) {
+        RemoteObject last = manifest.objects().getLast();
+        created.add(last.producersKey());
+        context.uploader().producers().upload(leader.log(), leader.locked(),
+            context.manifests().objectAt(manifest, from - 1), from, last);
       }
       // A restore also trusts uncommitted manifests, and the log of a deposed leader may have been truncated.
       Tiering now = tieringOf(leadership.get());

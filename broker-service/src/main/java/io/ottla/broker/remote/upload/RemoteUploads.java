@@ -54,6 +54,8 @@ public final class RemoteUploads implements RemoteTask, AutoCloseable {
   private static final long SYNC_RETRY_MS = 500;
   private static final String WRITES_REJECTED = "The leader rejects writes until its log is verified, unless you set "
       + RemoteConfigs.ACCEPT_LOSS + "=true, which can lose uploaded records. ";
+  private static final String REQUESTS_REJECTED = "The leader rejects requests until it has loaded the producer state, "
+      + "unless you set " + RemoteConfigs.ACCEPT_LOSS + "=true, which can duplicate retried records. ";
 
   private final UploadContext context;
   private final BrokerView view;
@@ -86,12 +88,16 @@ public final class RemoteUploads implements RemoteTask, AutoCloseable {
     var _ = timer.scheduleWithFixedDelay(workers::replaceBlockedThreads, 1, 1, TimeUnit.SECONDS);
   }
 
-  /** Starts or retries an adoption before the next regular check, because the partition's producers wait for it. */
+  /** Starts or retries an adoption or a {@link ProducerLoad} before the next regular check, because clients wait. */
   private synchronized void checkAdoptions() {
     if (!closed && !view.clusterId().isEmpty()) {
-      replicas.get().stream().filter(replica -> replica.leads() && replica.awaitsAdoption())
+      replicas.get().stream().filter(replica -> replica.awaitsAdoption() || replica.awaitingProducers() != null)
           .forEach(replica -> taskOf(replica).check());
     }
+  }
+
+  private static boolean isElected(LocalReplica replica) {
+    return (replica.leads() || replica.awaitingProducers() != null) && replica.remote() != null;
   }
 
   private Task taskOf(LocalReplica replica) {
@@ -106,7 +112,7 @@ public final class RemoteUploads implements RemoteTask, AutoCloseable {
       return;
     }
     for (LocalReplica replica : replicas.get()) {
-      if (replica.leads() && replica.remote() != null) {
+      if (isElected(replica)) {
         taskOf(replica);
       }
     }
@@ -227,13 +233,14 @@ public final class RemoteUploads implements RemoteTask, AutoCloseable {
       LeaderOffsets offsets = !current.leads() || current.dir().isHung() ? null
           : current.lock().<@Nullable LeaderOffsets>unlessStalled(DirectoryIo.LONG_STALL_MS, current::leaderOffsets,
               () -> null);
-      return offsets == null ? null : new Leader(current.log(), offsets, current::fenceForAdoption);
+      return offsets == null ? null
+          : new Leader(current.log(), offsets, current::fenceForAdoption, current.lock()::run);
     }
 
     /** Returns false if the task is no longer needed. */
     boolean check() {
       RemoteLog remote = replica.remote();
-      boolean leads = replica.leads() && remote != null;
+      boolean leads = isElected(replica);
       Leader leader = leader();
       if (leader != null && remote != null) {
         uploader.observe(leader, remote);
@@ -272,6 +279,10 @@ public final class RemoteUploads implements RemoteTask, AutoCloseable {
 
     private @Nullable Commit prepare() {
       try {
+        if (replica.awaitingProducers() != null && !replica.dir().isHung()) {
+          Tiering tiering = cluster.tiering(id);
+          ProducerLoad.run(replica, context, tiering != null && tiering.settings().lossAccepted());
+        }
         Commit commit = uploader.prepare();
         if (commit == null) {
           report(null);
@@ -327,8 +338,9 @@ public final class RemoteUploads implements RemoteTask, AutoCloseable {
     private void report(@Nullable String problem) {
       if (problem == null) {
         context.status().succeeded(id);
-      } else if (replica.leads() && replica.remote() != null) {
-        context.status().failed(id, replica.awaitsAdoption() ? WRITES_REJECTED + problem : problem);
+      } else if (isElected(replica)) {
+        context.status().failed(id, replica.awaitingProducers() != null ? REQUESTS_REJECTED + problem
+            : replica.awaitsAdoption() ? WRITES_REJECTED + problem : problem);
         if (lastProblem == null) {
           LOG.warn("event=upload_failed partition={} topic={} reason=\"{}\"", id, replica.topic(), problem);
         }

@@ -22,6 +22,7 @@ class AdoptionTest {
   private final SimCluster cluster = new SimCluster(1, SimCluster.Bug.NONE);
   private final State copy = cluster.state();
   private String newest = "";
+  private String firstProducers = "";
 
   enum Fault {
     CORRUPT_MANIFEST,
@@ -35,6 +36,7 @@ class AdoptionTest {
       cluster.produce(batches);
       cluster.sync();
     }
+    firstProducers = cluster.objects().getFirst().producersKey();
     newest = requireNonNull(cluster.remote().manifest());
   }
 
@@ -86,7 +88,9 @@ class AdoptionTest {
     cluster.adoptedDirectories = List.of(origin);
     cluster.bucket.store(ObjectKeys.log(origin, 0, 7, 50, 1), new byte[1]);
     inject(fault);
-    List<String> keys = cluster.bucket.keys();
+    // The next upload supersedes the producer state at the end of the adopted manifest.
+    List<String> keys =
+        cluster.bucket.keys().stream().filter(key -> !key.equals(firstProducers)).toList();
     cluster.recoverQuorum(copy);
     cluster.acceptLoss();
     cluster.settle();

@@ -185,7 +185,23 @@ class PartitionUploaderTest {
     deposed.receive(cluster.decide(commit));
     cluster.settle();
     assertOnlyCommittedObjectsRemain();
-    assertThat(cluster.status.count(Counter.ORPHANS)).isEqualTo(3);
+    assertThat(cluster.status.count(Counter.ORPHANS)).isEqualTo(4);
+  }
+
+  @Test
+  void onlyTheLastObjectKeepsItsProducerStateAlsoWhenRetentionReplacesTheManifest() {
+    upload(4);
+    upload(4);
+    cluster.setRemote(cluster.remote().startingAt(8));
+    cluster.settle();
+    cluster.pass(DELAY_MS);
+    assertThat(cluster.bucket.keys()).filteredOn(key -> key.endsWith(".producers"))
+        .containsExactly(cluster.objects().getLast().producersKey());
+
+    cluster.setRemote(cluster.remote().startingAt(cluster.end()));
+    cluster.settle();
+    cluster.pass(DELAY_MS);
+    assertThat(cluster.bucket.keys()).containsExactly(cluster.remote().manifest());
   }
 
   @Test
@@ -298,6 +314,7 @@ class PartitionUploaderTest {
           uploader.upload(cluster.leader().log, from, from + 8, 10_000, ObjectKeys.log(source, from, 1, 50, 1)));
       manifest = manifest.with(built.object(), built.meta().epochs());
     }
+    uploader.producers().upload(cluster.leader().log, Runnable::run, null, 0, manifest.objects().getLast());
     List<String> sourceKeys = cluster.bucket.keys();
     cluster.setRemote(new Manifests(cluster.bucket, 0).write(DIRECTORY, 1, 0, 1, manifest, () -> 1).toLog(1));
     cluster.setRemote(cluster.remote().startingAt(8));

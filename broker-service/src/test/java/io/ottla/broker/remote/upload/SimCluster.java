@@ -286,6 +286,7 @@ final class SimCluster {
       keys.add(remote().manifest());
       inspector().load(remote().manifest()).pages().forEach(page -> keys.add(page.key()));
       objects().forEach(object -> keys.addAll(List.of(object.key(), object.metaKey())));
+      objects().reversed().stream().limit(1).forEach(last -> keys.add(last.producersKey()));
     }
     return keys;
   }
@@ -376,7 +377,7 @@ final class SimCluster {
               brokers.get(1 - number).log.logStartOffset()), (_, end) -> {
                 fenced = end == log.logEndOffset();
                 return fenced;
-              });
+              }, Runnable::run);
     }
 
     @Override
