@@ -26,6 +26,7 @@ import java.util.function.LongPredicate;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.EnumSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
@@ -147,6 +148,37 @@ class TieredQueueTest {
     pass(30);
     delivered.addAll(work());
     assertThat(offsets(delivered)).containsExactly(600L, 601L);
+  }
+
+  /** One more unreadable record is due before each read, and its offset is lower than those of the retries. */
+  @ParameterizedTest
+  @CsvSource({"REMOTE_OBJECT_CORRUPT, true", "REMOTE_OBJECT_CORRUPT, false", "REMOTE_STORAGE_UNAVAILABLE, true",
+      "REMOTE_STORAGE_UNAVAILABLE, false"})
+  void aStreamOfUnreadableDelayedRecordsDoesNotPostponeReadableRetries(ErrorCode error, boolean ascending) {
+    int stream = 200;
+    List<Message> all = lease(stream + 3, "old");
+    for (int i = 0; i < stream; i++) {
+      queue.settle(List.of(all.get(ascending ? i : stream - 1 - i)), RELEASE, 2_000 + 500L * i);
+    }
+    queue.settle(all.subList(stream, stream + 3), RELEASE, 2_000);
+    fail(error, offset -> offset < stream);
+    List<Message> delivered = new ArrayList<>();
+    int seconds = 0;
+    for (; delivered.size() < 3 && seconds < 90; seconds++) {
+      queue.broker.timeMs += 500;
+      queue.send(new QueueCall.Receive(queue.queue(), queue.newId(), 1, 1 << 20, 0, 0, 1, List.of()))
+          .thenAccept(response -> delivered.addAll(response.messages()));
+      queue.broker.timeMs += 500;
+      queue.tick();
+    }
+    assertThat(offsets(delivered)).containsExactly(200L, 201L, 202L);
+    assertThat(seconds).isLessThanOrEqualTo(4);
+
+    queue.settle(delivered, ACK, 0);
+    repair();
+    pass(100);
+    assertThat(work()).hasSize(stream).allMatch(message -> message.deliveryCount() == 2);
+    assertThat(status().readError()).isNull();
   }
 
   @Test

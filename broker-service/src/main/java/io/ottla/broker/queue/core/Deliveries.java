@@ -172,7 +172,7 @@ final class Deliveries {
     }
     while (!entries.delayed().isEmpty() && queue.rules().isDue(entries.delayed().first().untilMs, now)) {
       // The stored time already implies this change, so the page is not written again.
-      entries.endFirstDelay();
+      queue.unreadable().onDue(partition, entries.endFirstDelay());
       queue.markDeliverable();
     }
     endExcessiveDelays(now);

@@ -125,11 +125,12 @@ final class EntryIndex {
     dyingUndelivered -= isDyingUndelivered(entry) ? 1 : 0;
   }
 
-  /** Makes the delayed record that is due first available. */
-  void endFirstDelay() {
+  /** Makes the delayed record that is due first available, and returns it. */
+  Entry endFirstDelay() {
     Entry entry = delayed.removeFirst();
     entry.state = Entry.State.AVAILABLE;
     addByState(entry);
+    return entry;
   }
 
   private void addByState(Entry entry) {

@@ -24,6 +24,7 @@ public final class ProbeSequence {
   private final QueueState queue;
   private final QueuePartition partition;
   private final NavigableSet<Entry> suspended;
+  private final ResumedRecords resumed;
   private Phase phase = Phase.GALLOP;
   private int step = 1;
   private int probes;
@@ -45,10 +46,11 @@ public final class ProbeSequence {
   }
 
   /** @param cursor the offset from which the sweep continues */
-  ProbeSequence(QueueState queue, QueuePartition partition, long cursor) {
+  ProbeSequence(QueueState queue, QueuePartition partition, ResumedRecords resumed, long cursor) {
     this.queue = queue;
     this.partition = partition;
     this.suspended = partition.entries().suspended();
+    this.resumed = resumed;
     this.cursor = cursor;
   }
 
@@ -95,7 +97,11 @@ public final class ProbeSequence {
 
   public void onResult(long offset, Result result) {
     if (result == Result.READABLE) {
-      List.copyOf(suspended.tailSet(new Entry(offset), true)).forEach(partition.entries()::resume);
+      List<Entry> readable = List.copyOf(suspended.tailSet(new Entry(offset), true));
+      readable.forEach(partition.entries()::resume);
+      if (!readable.isEmpty()) {
+        resumed.add(offset, readable.getLast().offset);
+      }
       queue.markDeliverable();
       step = Math.min(2 * step, QueuePartition.MAX_WAITING);
     } else if (phase == Phase.GALLOP && step > 1) {

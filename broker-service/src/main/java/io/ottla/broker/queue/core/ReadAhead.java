@@ -283,8 +283,7 @@ public final class ReadAhead {
     long from = Objects.requireNonNull(plan.offsets().get(number));
     List<Entry> uncached = plan.admits() ? List.of() : queue.partition(number).available().stream()
         .filter(entry -> entry.offset >= from && cache.get(entry) == null).toList();
-    queue.unreadable().suspend(number, from, uncached, reason, now);
-    return !uncached.isEmpty();
+    return queue.unreadable().suspendAvailable(number, from, uncached, reason, now);
   }
 
   private static boolean hasManyKeys(QueuePartition partition, long from) {

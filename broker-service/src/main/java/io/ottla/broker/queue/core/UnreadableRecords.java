@@ -42,14 +42,37 @@ public final class UnreadableRecords {
     boolean probesUnprobed;
     boolean running;
     long cursor;
+    final ResumedRecords resumed = new ResumedRecords();
   }
 
   UnreadableRecords(QueueState queue) {
     this.queue = queue;
   }
 
-  /** Follows a failed read at an offset. The entries must be available or dying, and may be none. */
-  void suspend(int number, long offset, List<Entry> entries, String reason, Now now) {
+  /**
+   * Follows a failed read at an offset, and returns whether it has suspended a record.
+   *
+   * @param uncached the available records from that offset on that need a read
+   */
+  boolean suspendAvailable(int number, long offset, List<Entry> uncached, String reason, Now now) {
+    Failure failure = failures.get(number);
+    long end = failure == null ? Long.MAX_VALUE : failure.resumed.onFailure(offset, queue.partition(number).entries());
+    List<Entry> entries = uncached.stream().filter(entry -> entry.offset < end).toList();
+    suspend(number, offset, entries, reason, now);
+    return !entries.isEmpty();
+  }
+
+  /** Suspends a record whose delay has ended if it would be read before the {@link ResumedRecords}. */
+  void onDue(QueuePartition partition, Entry entry) {
+    Failure failure = failures.get(partition.number());
+    if (failure != null && !entry.isBlocked() && failure.resumed.comeAfter(entry.offset, partition.entries())) {
+      partition.entries().suspend(entry);
+      failure.unprobed = true;
+      failure.dueMs = Math.min(failure.dueMs, failure.endedMs + MIN_BACKOFF_MS);
+    }
+  }
+
+  private void suspend(int number, long offset, List<Entry> entries, String reason, Now now) {
     Failure failure = failures.computeIfAbsent(number, _ -> new Failure());
     failure.offset = offset;
     failure.reason = reason;
@@ -116,7 +139,7 @@ public final class UnreadableRecords {
         failure.probesUnprobed = failure.unprobed;
         failure.unprobed = false;
         failure.dueMs = Long.MAX_VALUE;
-        started.add(new ProbeSequence(queue, partition, failure.cursor));
+        started.add(new ProbeSequence(queue, partition, failure.resumed, failure.cursor));
       }
     }
     return started;
