@@ -412,7 +412,7 @@ class BackupQueuesTest {
       edit("\"positions\":[8]", """
           "positions":[7],"checkpoint":{"next_offsets":[13],"copies":[{"partition":0,"offset":4}],
            "unsettled":[{"partition":0,"offset":7,"due_at":99},{"partition":0,"offset":8},{"partition":0,"offset":12}],
-           "dead_letters":{"redrive_offsets":[5],"windows":[{"batch":1}],"signers":[
+           "dead_letters":{"redrive_offsets":[5],"windows":[{"batch":1}],"late":[{"serial":32}],"signers":[
              {"public_key":"old","end_offsets":[5],"shifts":[100]},
              {"public_key":"own","end_offsets":[],"shifts":[]}]}}""");
       try (OutputStream records = new GZIPOutputStream(Files.newOutputStream(home.resolve("topics/dead.ndjson.gz")))) {
@@ -442,7 +442,8 @@ class BackupQueuesTest {
           .withRequestBody(equalToJson("{\"start\":\"restore\"," + QUEUE + "}")));
       assertThat(checkpoints()).containsExactly("{copies:[{partition:0,offset:0}]}",
           "{unsettled:[{partition:0,offset:0,due_at:99},{partition:0,offset:2}]}",
-          "{next_offsets:[3,0],dead_letters:{end_offsets:[2],redrive_offsets:[1],windows:[{batch:1}],signers:["
+          "{next_offsets:[3,0],dead_letters:{end_offsets:[2],redrive_offsets:[1],windows:[{batch:1}],"
+              + "late:[{serial:32}],signers:["
               + "{public_key:old,end_offsets:[1],shifts:[107,0]},{public_key:own,end_offsets:[2],shifts:[7,0]}]}}");
       assertThat(changes()).doesNotContain("POST /queues/q/seek");
     }

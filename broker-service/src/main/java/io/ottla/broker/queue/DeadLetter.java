@@ -3,6 +3,8 @@ package io.ottla.broker.queue;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.ottla.broker.queue.core.DeadRecord;
+import io.ottla.broker.queue.core.Lease;
+import io.ottla.broker.records.produce.ProduceGuard;
 import io.ottla.broker.records.produce.ProducerRecord;
 import io.ottla.common.metadata.queue.QueueDefinition;
 import io.ottla.common.record.Header;
@@ -37,6 +39,13 @@ final class DeadLetter {
         ? (topic + "-" + origin.partition() + "-" + origin.offset()).getBytes(UTF_8)
         : original.key();
     return new ProducerRecord(null, Math.max(nowMs, queue.createdMs()), key, original.value(), headers);
+  }
+
+  /** Returns the key of all attempts to write the letter of a death. */
+  static ProduceGuard.IdempotencyKey idempotencyKey(QueueDefinition queue, Lease lease) {
+    // A client's key cannot contain a space, so it never collides with this one.
+    return new ProduceGuard.IdempotencyKey(
+        queue.queueId() + " " + lease.partition() + " " + lease.offset() + " " + lease.holder(), 0);
   }
 
   private static Header header(String name, Object value) {

@@ -1,11 +1,14 @@
 package io.ottla.broker.queue;
 
 import io.ottla.broker.coordinator.core.CoordinatorResult;
+import io.ottla.broker.coordinator.core.Now;
 import io.ottla.broker.queue.core.Copies;
 import io.ottla.broker.queue.core.DeadRecord;
+import io.ottla.broker.queue.core.LateLetters;
 import io.ottla.broker.queue.core.Lease;
 import io.ottla.broker.queue.core.LetterLedger.Numbered;
 import io.ottla.broker.queue.core.LetterPosition;
+import io.ottla.broker.queue.core.QueueState;
 import io.ottla.broker.queue.core.ReplayWindow;
 import io.ottla.broker.records.produce.Acks;
 import io.ottla.broker.records.produce.ProduceCommand;
@@ -31,6 +34,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicReference;
@@ -49,8 +53,6 @@ final class DeadLetterWriter {
   private static final String OMITTED = "(The record is too large for this topic and was omitted.)";
   private static final long SECRET_RETRY_MS = 60_000;
   private static final int PRODUCE_TIMEOUT_MS = 10_000;
-  /** How long after an attempt with an unknown outcome its letter may still arrive, unless a broker has stalled. */
-  private static final long ARRIVAL_MS = 3L * PRODUCE_TIMEOUT_MS;
   private static final long RETRY_MS = 1_000;
   private static final long LOG_INTERVAL_MS = 60_000;
 
@@ -58,8 +60,8 @@ final class DeadLetterWriter {
   private final QueueServices services;
   private final SingleTask passes;
   private final AtomicReference<CompletableFuture<Boolean>> nextPass = new AtomicReference<>(new CompletableFuture<>());
-  /** For the leases of the current batch whose letters may have been written, the time until which one may arrive. */
-  private final Map<Lease, Long> inDoubt = new ConcurrentHashMap<>();
+  /** The leases of the current batch whose letters may have been sent. */
+  private final Set<Lease> inDoubt = ConcurrentHashMap.newKeySet();
   private volatile long retryAtMs = Long.MIN_VALUE;
   private volatile @Nullable String error;
   private long nextLogMs = Long.MIN_VALUE;
@@ -72,7 +74,7 @@ final class DeadLetterWriter {
     LOST
   }
 
-  /** Indicates that the bucket has not delivered a dead record, and that the record has no letter. */
+  /** Indicates that the bucket has not delivered a dead record, and that the record has no letter yet. */
   private static final class Unreadable extends OttlaException {
     private static final long serialVersionUID = 1L;
 
@@ -94,7 +96,7 @@ final class DeadLetterWriter {
 
   /** @param stored the leases of the stored batch, whose letters an earlier coordinator may have written */
   DeadLetterWriter(QueueStore store, QueueServices services, List<Lease> stored) {
-    stored.forEach(lease -> inDoubt.put(lease, services.time().get().monotonicMs() + ARRIVAL_MS));
+    inDoubt.addAll(stored);
     this.store = store;
     this.services = services;
     this.passes = new SingleTask(services.scheduler(), this::pass);
@@ -158,10 +160,10 @@ final class DeadLetterWriter {
     int partitions =
         target == null ? 0 : services.view().image().topic(target).map(topic -> topic.partitions().size()).orElse(0);
     CoordinatorResult<List<Numbered>> dying = store.run((state, _) -> state.definition().deadLetterSecret() == null
-        ? state.dying(ReplayWindow.BATCH_SIZE).stream().map(dead -> new Numbered(dead, UNSIGNED, 0)).toList()
+        ? state.dying(ReplayWindow.BATCH_SIZE).stream().map(dead -> new Numbered(dead, UNSIGNED, 0, false)).toList()
         : state.letters().nextBatch(partitions));
     List<Numbered> batch = QueueStore.uncommitted(dying);
-    inDoubt.keySet().retainAll(batch.stream().map(one -> one.dead().lease()).toList());
+    inDoubt.retainAll(batch.stream().map(one -> one.dead().lease()).toList());
     if (batch.isEmpty()) {
       return CompletableFuture.completedFuture(false);
     }
@@ -203,29 +205,50 @@ final class DeadLetterWriter {
     Map<Numbered, CompletableFuture<Outcome>> copies = new LinkedHashMap<>();
     dying.forEach(one -> copies.put(one, CompletableFuture.supplyAsync(() -> copy(one, keys), services.scheduler())));
     return CompletableFuture.allOf(copies.values().toArray(CompletableFuture[]::new)).handleAsync((_, _) -> {
-      Map<Lease, String> unreadable = new LinkedHashMap<>();
       Map<Lease, CompletableFuture<Outcome>> failed = new LinkedHashMap<>();
-      store.change((state, now) -> {
-        int signed = 0;
-        for (Map.Entry<Numbered, CompletableFuture<Outcome>> copy : copies.entrySet()) {
-          Lease lease = copy.getKey().dead().lease();
-          if (!copy.getValue().isCompletedExceptionally()) {
-            Outcome outcome = copy.getValue().resultNow();
-            state.settleDead(lease, outcome != Outcome.LOST);
-            signed += outcome == Outcome.WRITTEN && copy.getKey().serial() != UNSIGNED ? 1 : 0;
-          } else if (copy.getValue().exceptionNow() instanceof Unreadable e) {
-            unreadable.put(lease, String.valueOf(e.getMessage()));
-          } else {
-            failed.put(lease, copy.getValue());
-          }
-        }
-        state.letters().addWritten(signed);
-        unreadable.forEach((lease, reason) -> state.unreadable().suspendDead(lease, failed.keySet(), reason, now));
-      });
+      boolean suspended = QueueStore.uncommitted(store.run((state, now) -> settle(state, copies, failed, now)));
       failed.values().forEach(Futures::result);
+      if (!suspended) {
+        throw ErrorCode.REMOTE_STORAGE_UNAVAILABLE.exception("A dead record is unreadable, and the queue has reached "
+            + "its limit of " + LateLetters.MAX_LETTERS + " late dead letters. Restore access to the bucket, or "
+            + "redrive the queue.");
+      }
       error = null;
       return true;
     }, services.scheduler());
+  }
+
+  /**
+   * Settles the copied records, and suspends the unreadable ones. Returns false if those must stay in the batch.
+   *
+   * @param failed receives the copies that must be retried
+   */
+  private boolean settle(QueueState state, Map<Numbered, CompletableFuture<Outcome>> copies,
+      Map<Lease, CompletableFuture<Outcome>> failed, Now now) {
+    Map<Lease, String> unreadable = new LinkedHashMap<>();
+    int signed = 0;
+    for (Map.Entry<Numbered, CompletableFuture<Outcome>> copy : copies.entrySet()) {
+      Lease lease = copy.getKey().dead().lease();
+      if (!copy.getValue().isCompletedExceptionally()) {
+        Outcome outcome = copy.getValue().resultNow();
+        if (outcome == Outcome.WRITTEN && copy.getKey().late()) {
+          state.letters().late().settle(lease);
+        } else {
+          state.settleDead(lease, outcome != Outcome.LOST);
+          signed += outcome == Outcome.WRITTEN && copy.getKey().serial() != UNSIGNED ? 1 : 0;
+        }
+      } else if (copy.getValue().exceptionNow() instanceof Unreadable e) {
+        unreadable.put(lease, String.valueOf(e.getMessage()));
+      } else {
+        failed.put(lease, copy.getValue());
+      }
+    }
+    state.letters().addWritten(signed);
+    if (!state.letters().leaveBatch(unreadable.keySet(), inDoubt)) {
+      return false;
+    }
+    unreadable.forEach((lease, reason) -> state.unreadable().suspendDead(lease, failed.keySet(), reason, now));
+    return true;
   }
 
   private Outcome copy(Numbered numbered, Keys keys) {
@@ -236,10 +259,11 @@ final class DeadLetterWriter {
     }
     services.owners().requireMayCopy(queue, services.view().image());
     TopicImage topic = services.topicOf(queue);
+    Lease lease = numbered.dead().lease();
     try (HeldMemory held = services.budget().open(MemoryUse.PRODUCE)) {
       Source source = read(queue, topic, numbered.dead(), keys.copies(), held);
       if (source == null) {
-        return Outcome.LOST;
+        return numbered.late() && isWritten(target, lease) ? Outcome.WRITTEN : Outcome.LOST;
       }
       RecordResult result = produce(numbered, target, letter(queue, keys, target, numbered, source, false), held);
       if (isTooLarge(result)) {
@@ -261,26 +285,15 @@ final class DeadLetterWriter {
       if (!e.code().isRemoteFailure()) {
         throw e;
       }
-      return withoutSource(numbered.dead().lease(), target, e);
+      if (inDoubt.contains(lease) && isWritten(target, lease)) {
+        return Outcome.WRITTEN;
+      }
+      throw new Unreadable(e);
     }
   }
 
-  /**
-   * Decides about an unreadable record. If its letter may have been sent, no later batch may start while that letter
-   * can still arrive, because a redrive would reject the letter as a replay.
-   */
-  private Outcome withoutSource(Lease lease, String target, OttlaException failure) {
-    Long arrivalMs = inDoubt.get(lease);
-    if (arrivalMs != null) {
-      boolean mayArrive = services.time().get().monotonicMs() < arrivalMs;
-      if (services.records().isWritten(target, key(lease))) {
-        return Outcome.WRITTEN;
-      }
-      if (mayArrive) {
-        throw failure;
-      }
-    }
-    throw new Unreadable(failure);
+  private boolean isWritten(String target, Lease lease) {
+    return services.records().isWritten(target, DeadLetter.idempotencyKey(store.definition(), lease));
   }
 
   private static boolean isTooLarge(RecordResult result) {
@@ -290,7 +303,7 @@ final class DeadLetterWriter {
   private static Numbered withReason(Numbered numbered, String reason) {
     DeadRecord dead = numbered.dead();
     return new Numbered(new DeadRecord(dead.lease(), dead.deliveryCount(), dead.rejected(), reason, dead.letter()),
-        numbered.serial(), numbered.partitions());
+        numbered.serial(), numbered.partitions(), numbered.late());
   }
 
   /** Reads a dead record from the topic, or else from the letter that it was redriven from. Null if both are gone. */
@@ -347,17 +360,9 @@ final class DeadLetterWriter {
 
   private RecordResult produce(Numbered numbered, String target, ProducerRecord letter, HeldMemory held) {
     Lease lease = numbered.dead().lease();
-    try {
-      return services.records().produce(new ProduceCommand(target, List.of(letter), Acks.ALL, PRODUCE_TIMEOUT_MS,
-          Validation.WITHOUT_SCHEMA).guardedBy(new ProduceGuard(key(lease), null)), held).getFirst();
-    } finally {
-      inDoubt.put(lease, services.time().get().monotonicMs() + ARRIVAL_MS);
-    }
-  }
-
-  private ProduceGuard.IdempotencyKey key(Lease lease) {
-    // A client's key cannot contain a space, so it never collides with this one.
-    return new ProduceGuard.IdempotencyKey(
-        store.definition().queueId() + " " + lease.partition() + " " + lease.offset() + " " + lease.holder(), 0);
+    inDoubt.add(lease);
+    ProduceGuard guard = new ProduceGuard(DeadLetter.idempotencyKey(store.definition(), lease), null);
+    return services.records().produce(new ProduceCommand(target, List.of(letter), Acks.ALL, PRODUCE_TIMEOUT_MS,
+        Validation.WITHOUT_SCHEMA).guardedBy(guard), held).getFirst();
   }
 }

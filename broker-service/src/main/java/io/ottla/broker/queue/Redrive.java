@@ -2,6 +2,7 @@ package io.ottla.broker.queue;
 
 import io.ottla.broker.partition.OffsetSpec;
 import io.ottla.broker.queue.core.KeyOrder;
+import io.ottla.broker.queue.core.LateLetter;
 import io.ottla.broker.queue.core.LetterLedger;
 import io.ottla.broker.queue.core.LetterPosition;
 import io.ottla.broker.queue.core.QueueState;
@@ -20,9 +21,11 @@ import io.ottla.common.record.Record;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Set;
 import java.util.UUID;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
@@ -63,6 +66,7 @@ final class Redrive {
   private final Map<Identity, Consumer<QueueState>> found = new LinkedHashMap<>();
   private final Map<Integer, PartitionOffsets> ranges = new HashMap<>();
   private final List<ReplayWindow> windows = new ArrayList<>();
+  private final Set<LateLetter> accepted = new LinkedHashSet<>();
   private int missing;
   /** The number of letters that this queue has signed, as opposed to its predecessors before a restore. */
   private int ownLetters;
@@ -75,7 +79,7 @@ final class Redrive {
   private record Identity(UUID queueId, DeadLetter.Origin origin) {}
 
   private record Start(RedriveCursor cursor, LetterLedger.Examined examined, LetterLedger.Restored restored,
-      long written) {}
+      long written, List<LateLetter> obsolete) {}
 
   Redrive(QueueStore store, QueueServices services, QueueCall.Redrive call) {
     this.store = store;
@@ -100,7 +104,7 @@ final class Redrive {
 
   QueueCall.Redriven run() {
     Start start = store.await(store.run((state, _) -> new Start(state.redriveCursor(), state.letters().examined(),
-        state.letters().restoredIn(letters.id()), state.letters().written())));
+        state.letters().restoredIn(letters.id()), state.letters().written(), state.letters().late().obsolete())));
     RedriveCursor before = start.cursor();
     if (before.requestId() == call.requestId()) {
       return new QueueCall.Redriven(before.redriven(), before.missing(), before.more(), start.examined().lastRemoved());
@@ -121,9 +125,12 @@ final class Redrive {
     }
     long verified = start.examined().accounted() + ownLetters;
     long accounted = Math.max(verified, Math.min(verified + unverifiedLetters, start.written()));
-    int removed = more || behindOpenTransaction ? 0 : Math.clamp(start.written() - accounted, 0, Integer.MAX_VALUE);
+    boolean complete = !more && !behindOpenTransaction;
+    int removed = complete ? Math.clamp(start.written() - accounted, 0, Integer.MAX_VALUE) : 0;
     store.await(store.change((state, _) -> {
       // A failover can lose a suffix of these changes, so each one must imply only those before it.
+      state.letters().late().remove(accepted); // before the records are reopened, but it is appended after them
+      state.letters().late().remove(complete ? start.obsolete() : List.of());
       found.values().forEach(reopen -> reopen.accept(state));
       if (keepsLedger) {
         state.letters().set(
@@ -192,8 +199,13 @@ final class Redrive {
     if (signature != null && hasUnissuedSerial(signature)) {
       missing++;
     } else if (signature != null) {
-      if (!services.rules().isReplay(window, signature.queueId(), signature.serial())) {
+      LateLetter id = new LateLetter(signature.queueId(), signature.serial());
+      boolean inOrder = !services.rules().isReplay(window, signature.queueId(), signature.serial());
+      if (inOrder) {
         windows.set(position.partition(), window.accept(signature.queueId(), signature.serial()));
+      }
+      if (inOrder || isLate(id)) {
+        accepted.add(id);
         add(new Identity(signature.queueId(), origin), reopenSigned(verifier, signature, position, letter, origin));
       }
     } else if (verifier.restored().contains(position)) {
@@ -209,6 +221,12 @@ final class Redrive {
     } else if (letter.timestamp() < TimeUnit.SECONDS.toMillis(QuorumRecovery.epoch(services.view().image()))) {
       missing++;
     }
+  }
+
+  /** Queries the current state, because a letter can become late and arrive during the redrive. */
+  private boolean isLate(LateLetter letter) {
+    return !accepted.contains(letter)
+        && QueueStore.uncommitted(store.run((state, _) -> state.letters().late().contains(letter)));
   }
 
   /**

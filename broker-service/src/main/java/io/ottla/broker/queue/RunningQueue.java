@@ -36,6 +36,7 @@ final class RunningQueue {
   private final QueueStore store;
   private final Receivers receivers;
   private final DeadLetterWriter deadLetters;
+  private final LateLetterLookups lateLetters;
   private final @Nullable PushWorker push;
   private final ReentrantLock redriving = new ReentrantLock();
   private final AtomicBoolean closed = new AtomicBoolean();
@@ -46,6 +47,7 @@ final class RunningQueue {
     this.store = new QueueStore(state, partition, services, this::onDeliverable, this::onDying, onFailure);
     this.receivers = new Receivers(store, state, services);
     this.deadLetters = new DeadLetterWriter(store, services, state.letters().batchLeases());
+    this.lateLetters = new LateLetterLookups(store, services);
     this.push =
         state.definition().webhook() == null ? null : new PushWorker(store, receivers, services, state.lastFailure());
     services.subscriptions().addAndGet(push == null ? 0 : 1);
@@ -75,6 +77,7 @@ final class RunningQueue {
 
   void tick(MetadataImage image) {
     receivers.tick(image);
+    lateLetters.tick();
     if (push != null) {
       push.pump();
     }

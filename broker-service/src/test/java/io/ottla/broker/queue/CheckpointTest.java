@@ -14,6 +14,8 @@ import io.ottla.broker.queue.core.QueueRules;
 import io.ottla.broker.queue.core.Settlement;
 import io.ottla.broker.queue.core.QueueState;
 import io.ottla.broker.queue.webhook.WebhookSender;
+import io.ottla.broker.records.produce.ProduceCommand;
+import io.ottla.broker.records.produce.RecordResult;
 import io.ottla.common.error.ErrorCode;
 import io.ottla.common.error.OttlaException;
 import io.ottla.common.metadata.MetadataRecord;
@@ -27,6 +29,7 @@ import java.util.List;
 import java.util.Objects;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Function;
 import java.util.function.UnaryOperator;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
@@ -90,7 +93,8 @@ class CheckpointTest {
     LetterSigner signer = new LetterSigner(source.definition().queueId(),
         Objects.requireNonNull(source.definition().deadLetterSecret()).publicKey(), ends, shifts);
     restore(new Checkpoint(IntStream.range(0, 2).mapToObj(p -> next.get(p) - shifts.get(p)).toList(), List.of(),
-        new Checkpoint.Letters(letters.redriveOffsets(), letters.windows(), List.of(signer), ends))).resultNow();
+        new Checkpoint.Letters(letters.redriveOffsets(), letters.windows(), List.of(signer), ends, letters.late())))
+        .resultNow();
     afterEachPage.run();
   }
 
@@ -110,6 +114,28 @@ class CheckpointTest {
     assertThat(target.receive()).isEmpty();
     target.broker.timeMs += 1;
     assertThat(target.drain(ACK)).containsExactly("delayed");
+  }
+
+  @Test
+  void aRestoredQueueRedrivesALateLetterOnce() {
+    source.produce(0, "late");
+    List<Message> late = source.receive();
+    Function<ProduceCommand, RecordResult> store = source.topics.producer;
+    source.topics.producer = _ -> new RecordResult.Failed(0, ErrorCode.INDETERMINATE, "No response.");
+    source.settle(late, REJECT, 0);
+    source.topics.producer = store;
+    source.topics.readFault =
+        (_, partition, offset) -> partition == 0 && offset == 0 ? ErrorCode.REMOTE_OBJECT_CORRUPT : null;
+    source.failOver();
+    source.produce(0, "late"); // the same key, so that its letter is in the same partition
+    source.drain(REJECT);
+    source.topics.readFault = SimTopics.ReadFault.NONE;
+    source.failOver();
+    source.repeatLetters(0, UnaryOperator.identity());
+
+    backUpAndRestore();
+    assertThat(target.redrive()).isEqualTo(new QueueCall.Redriven(2, 0, false, 0));
+    assertThat(target.drain(ACK)).containsExactly("late", "late");
   }
 
   @Test
@@ -279,7 +305,7 @@ class CheckpointTest {
         target.broker.image().topic(SimTopics.DEAD).orElseThrow().partitions().getFirst()));
     target.broker.put(target.definition().with(new QueueSettings(10_000, 3, List.of(0L), "other", 10), null));
 
-    Checkpoint.Letters letters = new Checkpoint.Letters(List.of(), List.of(), List.of(), List.of());
+    Checkpoint.Letters letters = new Checkpoint.Letters(List.of(), List.of(), List.of(), List.of(), List.of());
     assertThat(errorOf(restore(new Checkpoint(List.of(), List.of(), letters))))
         .isEqualTo(ErrorCode.ILLEGAL_GROUP_STATE);
   }
@@ -304,7 +330,7 @@ class CheckpointTest {
   void aCheckpointMustStayWithinTheTopicsAndIsAcceptedOnlyOnce() {
     target.produce(0, "a");
     Checkpoint.Letters beyond = new Checkpoint.Letters(List.of(), List.of(),
-        List.of(new LetterSigner(new UUID(1, 1), "key", List.of(1L), List.of())), List.of(0L));
+        List.of(new LetterSigner(new UUID(1, 1), "key", List.of(1L), List.of())), List.of(0L), List.of());
     assertThat(List.of(new Checkpoint(List.of(2L), List.of(), null), new Checkpoint(List.of(0L), List.of(), beyond),
         new Checkpoint(null, List.of(new Checkpoint.Unsettled(0, 1, 0)), null),
         new Checkpoint(null, List.of(new Checkpoint.Unsettled(0, 0, 0, new LetterPosition(0, 0))), null),

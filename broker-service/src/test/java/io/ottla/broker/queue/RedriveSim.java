@@ -6,7 +6,6 @@ import io.ottla.broker.queue.core.QueueRules;
 import io.ottla.broker.queue.core.ReplayWindow;
 import io.ottla.broker.queue.core.Settlement;
 import io.ottla.broker.records.produce.ProduceCommand;
-import io.ottla.broker.records.produce.ProduceGuard;
 import io.ottla.broker.records.produce.RecordResult;
 import io.ottla.common.error.ErrorCode;
 import io.ottla.common.error.OttlaException;
@@ -45,6 +44,7 @@ final class RedriveSim {
     final int partition;
     final Record record;
     boolean hasLetter;
+    boolean hasLetterSinceRedrive;
     boolean mayBeAcknowledged;
     boolean acknowledged;
     /** Whether a failover may have kept the job's redrive, but not the cursor. */
@@ -63,7 +63,7 @@ final class RedriveSim {
   private final Map<String, Job> jobs = new LinkedHashMap<>();
   private final List<Message> held = new ArrayList<>();
   private final List<ProduceCommand> inFlight = new ArrayList<>();
-  private final Set<ProduceGuard> written = new HashSet<>();
+  private final Set<RecordResult> written = new HashSet<>();
   private final List<String> violations = new ArrayList<>();
   private boolean faults = true;
   private long copiesDelivered;
@@ -216,9 +216,12 @@ final class RedriveSim {
   }
 
   private void write(ProduceCommand command) {
-    if (written.add(Objects.requireNonNull(command.guard()))) {
-      var _ = store.apply(command);
-      job(Objects.requireNonNull(command.records().getFirst().value())).hasLetter = true;
+    Job job = job(Objects.requireNonNull(command.records().getFirst().value()));
+    if (written.add(store.apply(command))) {
+      job.hasLetter = true;
+      check(!job.hasLetterSinceRedrive || job.mayRepeat,
+          RedriveFixture.text(job.record.value()) + " has a duplicate letter");
+      job.hasLetterSinceRedrive = true;
     }
   }
 
@@ -234,6 +237,7 @@ final class RedriveSim {
     QueueCall.Redrive request = new QueueCall.Redrive(queue.queue(), queue.newId(), 1 + random.nextInt(60));
     if (random.nextInt(8) > 0) {
       queue.send(request);
+      onRedriven();
       return;
     }
     jobs.values().forEach(job -> job.mayRepeat |= job.hasLetter && !job.acknowledged);
@@ -241,7 +245,12 @@ final class RedriveSim {
     broker.call(request);
     broker.runTasks();
     broker.log.onWait = () -> {};
+    onRedriven();
     failOver();
+  }
+
+  private void onRedriven() {
+    jobs.values().forEach(job -> job.hasLetterSinceRedrive = false);
   }
 
   private void failOver() {
@@ -258,6 +267,7 @@ final class RedriveSim {
       broker.timeMs += 20_000;
       queue.tick();
       queue.redrive();
+      onRedriven();
       queue.receive().forEach(this::deliver);
       settle(List.copyOf(held), Settlement.Action.ACK);
       held.clear();

@@ -23,7 +23,6 @@ import io.ottla.common.record.Header;
 import io.ottla.common.record.Record;
 import java.util.ArrayList;
 import java.util.HashMap;
-import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -31,7 +30,6 @@ import java.util.NavigableMap;
 import java.util.NavigableSet;
 import java.util.Objects;
 import java.util.SequencedMap;
-import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
@@ -49,7 +47,6 @@ public final class SimTopics implements RecordGateway {
   /** Returns the error with which a read fails at an offset, or null. */
   ReadFault readFault = ReadFault.NONE;
   int failedReads;
-  private final Set<ProduceGuard.Identity> writtenKeys = new HashSet<>();
   private final Map<String, Partition> partitions = new HashMap<>();
   private final List<CompletableFuture<Object>> readers = new ArrayList<>();
 
@@ -63,6 +60,7 @@ public final class SimTopics implements RecordGateway {
   private static final class Partition {
     final NavigableMap<Long, Record> records = new TreeMap<>();
     final NavigableSet<Long> hidden = new TreeSet<>();
+    final Map<ProduceGuard.Identity, RecordResult> keys = new HashMap<>();
     long start;
     long end;
 
@@ -129,13 +127,19 @@ public final class SimTopics implements RecordGateway {
     partition(WORK, partition).hidden.add(offset);
   }
 
+  /** As in a real cluster, each partition detects only the retries of its own records. */
   private RecordResult store(ProduceCommand command) {
-    writtenKeys.add(Objects.requireNonNull(command.guard()).identity());
     ProducerRecord letter = command.records().getFirst();
     long timestamp = Objects.requireNonNull(letter.timestamp());
     int number = Objects.requireNonNullElse(letter.partition(), 0);
     Record record = new Record(0, timestamp, letter.key(), letter.value(), letter.headers());
-    return new RecordResult.Written(number, append(command.topic(), number, record).offset(), timestamp);
+    return partition(command.topic(), number).keys.computeIfAbsent(Objects.requireNonNull(command.guard()).identity(),
+        _ -> new RecordResult.Written(number, append(command.topic(), number, record).offset(), timestamp));
+  }
+
+  /** Ends the window of all idempotency keys. */
+  void forgetKeys() {
+    partitions.values().forEach(partition -> partition.keys.clear());
   }
 
   private @Nullable OttlaException failure(String topic, int partition, long offset) {
@@ -152,7 +156,7 @@ public final class SimTopics implements RecordGateway {
 
   @Override
   public boolean isWritten(String topic, ProduceGuard.IdempotencyKey key) {
-    return writtenKeys.contains(key);
+    return partitions.values().stream().anyMatch(partition -> partition.keys.containsKey(key));
   }
 
   @Override

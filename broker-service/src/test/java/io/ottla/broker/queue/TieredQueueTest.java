@@ -7,6 +7,9 @@ import static io.ottla.common.error.ErrorCode.REMOTE_OBJECT_CORRUPT;
 import static io.ottla.common.error.ErrorCode.REMOTE_STORAGE_UNAVAILABLE;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.ottla.broker.queue.core.Checkpoint;
+import io.ottla.broker.queue.core.LateLetter;
+import io.ottla.broker.queue.core.LateLetters;
 import io.ottla.broker.queue.core.Message;
 import io.ottla.broker.queue.core.QueueRules;
 import io.ottla.broker.queue.core.RecordAction;
@@ -16,13 +19,17 @@ import io.ottla.broker.records.produce.ProduceCommand;
 import io.ottla.broker.records.produce.RecordResult;
 import io.ottla.common.error.ErrorCode;
 import io.ottla.common.error.OttlaException;
+import io.ottla.common.metadata.MetadataRecord;
+import io.ottla.common.metadata.TopicImage;
+import io.ottla.common.metadata.queue.QueueDefinition;
 import io.ottla.common.metadata.queue.QueueSettings;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Objects;
+import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
 import java.util.function.LongPredicate;
+import java.util.function.UnaryOperator;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -315,6 +322,10 @@ class TieredQueueTest {
 
   /** Rejects an old record, whose letter has an unknown outcome, and then a new one at the next coordinator. */
   private ProduceCommand failOverInDoubt(boolean written) {
+    return failOverInDoubt(written, lease(1, "old"));
+  }
+
+  private ProduceCommand failOverInDoubt(boolean written, List<Message> old) {
     Function<ProduceCommand, RecordResult> store = queue.topics.producer;
     List<ProduceCommand> attempts = new ArrayList<>();
     queue.topics.producer = command -> {
@@ -322,7 +333,7 @@ class TieredQueueTest {
       var _ = written ? store.apply(command) : null;
       throw ErrorCode.INDETERMINATE.exception("The response was lost.");
     };
-    reject(lease(1, "old"));
+    reject(old);
     queue.topics.producer = store;
     queue.topics.readFault = (topic, partition,
         offset) -> topic.equals(SimTopics.WORK) && partition == 0 && offset == 0 ? REMOTE_OBJECT_CORRUPT : null;
@@ -341,35 +352,125 @@ class TieredQueueTest {
     assertThat(queue.redrive()).isEqualTo(new QueueCall.Redriven(2, 0, false, 0));
   }
 
+  enum Arrival {
+    NEVER,
+    WHILE_UNREADABLE,
+    /** The lookups have not yet found the letter when the queue reads the record. */
+    BEFORE_THE_RETRY,
+    AFTER_THE_RETRY
+  }
+
   @ParameterizedTest
-  @ValueSource(booleans = {false, true})
-  void laterLettersWaitOnlyUntilAWriteInDoubtHasArrivedOrTimedOut(boolean arrives) {
+  @EnumSource
+  void aLateWriteLeavesOneLetterThatARedriveAcceptsOnce(Arrival arrival) {
     ProduceCommand attempt = failOverInDoubt(false);
-    pass(20);
-    assertThat(letters()).isZero();
-    var _ = arrives ? queue.topics.producer.apply(attempt) : null;
-    pass(12);
-    assertThat(letters()).isEqualTo(arrives ? 2 : 1);
+    pass(40);
+    rejectOneForEachPartition();
+    assertThat(queue.redrive().redriven()).isEqualTo(3);
+    queue.drain(ACK);
+    arriveIf(arrival == Arrival.WHILE_UNREADABLE, attempt);
+    pass(11);
+    queue.failOver();
+    queue.topics.readFault = SimTopics.ReadFault.NONE;
+    arriveIf(arrival == Arrival.BEFORE_THE_RETRY, attempt);
+    queue.failOver();
+    arriveIf(arrival == Arrival.AFTER_THE_RETRY, attempt);
+    assertThat(queue.counts().dying()).isZero();
+    assertThat(letters()).isEqualTo(4);
 
     queue.failOver();
+    queue.repeatLetters(0, UnaryOperator.identity());
+    assertThat(queue.redrive()).isEqualTo(new QueueCall.Redriven(1, 0, false, 0));
+    assertThat(queue.drain(ACK)).containsExactly("old0");
+    queue.failOver();
+    queue.repeatLetters(0, UnaryOperator.identity());
+    assertThat(queue.redrive()).isEqualTo(new QueueCall.Redriven(0, 0, false, 0));
+  }
+
+  private void arriveIf(boolean arrives, ProduceCommand attempt) {
+    var _ = arrives ? queue.topics.producer.apply(attempt) : null;
+  }
+
+  /** Letters without keys go to the partitions in turn, so each replay window gets a later batch. */
+  private void rejectOneForEachPartition() {
+    for (int i = 0; i < 2; i++) {
+      queue.topics.append(0);
+      reject(queue.receive());
+    }
+  }
+
+  @Test
+  void aWriteInDoubtDelaysNoLaterLetter() {
+    failOverInDoubt(false);
+    assertThat(letters()).isOne();
+    assertThat(queue.counts().dying()).isOne();
+  }
+
+  @Test
+  void aLateLetterSettlesItsRecordBeforeTheIdempotencyKeyExpires() {
+    ProduceCommand attempt = failOverInDoubt(false);
+    pass(40);
+    arriveIf(true, attempt);
+    pass(11);
+    assertThat(queue.counts().dying()).isZero();
+    queue.topics.forgetKeys();
     repair();
     assertThat(letters()).isEqualTo(2);
+    queue.trim(SimTopics.DEAD);
+    assertThat(queue.redrive().removed()).isEqualTo(2);
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void aLateLetterReplacesAnOriginalThatIsDeleted(boolean redrivesFirst) {
+    ProduceCommand attempt = failOverInDoubt(false);
+    pass(40);
+    rejectOneForEachPartition();
+    arriveIf(true, attempt);
+    queue.trim(SimTopics.WORK);
+    if (!redrivesFirst) {
+      queue.failOver();
+    }
+    assertThat(queue.redrive()).isEqualTo(new QueueCall.Redriven(4, 0, false, 0));
+    assertThat(queue.drain(ACK)).hasSize(4).contains("old0");
+    repair();
+    assertThat(queue.counts().lost()).isZero();
+    assertThat(letters()).isEqualTo(4);
+  }
+
+  @Test
+  void atTheLimitOfLateLettersLaterLettersWaitForARedrive() {
+    queue = new RedriveFixture(new QueueRules(), new SimSignatures(),
+        one -> new QueueDefinition("jobs", one.queueId(), 1, one.topicId(), one.createdMs(), QueueDefinition.RESTORE, 0,
+            List.of(), one.settings(), null, null, one.deadLetterSecret(), null));
+    List<LateLetter> gone =
+        IntStream.range(0, LateLetters.MAX_LETTERS).mapToObj(i -> new LateLetter(new UUID(1, 1), i)).toList();
+    queue.send(new QueueCall.Restore(queue.queue(), queue.newId(), new Checkpoint(List.of(), List.of(),
+        new Checkpoint.Letters(List.of(), List.of(), List.of(), List.of(), gone)))).resultNow();
+    failOverInDoubt(false);
+    pass(40);
+    assertThat(letters()).isZero();
+    assertThat(status().deadLetterError()).contains("limit of 4096 late dead letters");
+
+    queue.redrive();
+    pass(3);
+    assertThat(letters()).isOne();
+    repair();
     assertThat(queue.redrive()).isEqualTo(new QueueCall.Redriven(2, 0, false, 0));
   }
 
   @Test
-  void aWriteThatArrivesAfterLaterLettersDoesNotSuppressTheLetterThatARedriveAccepts() {
-    ProduceCommand attempt = failOverInDoubt(false);
-    pass(32);
-    Function<ProduceCommand, RecordResult> store = queue.topics.producer;
-    var _ = store.apply(attempt);
-    queue.topics.producer =
-        command -> Objects.equals(attempt.guard(), command.guard()) ? new RecordResult.Written(0, 0, 0)
-            : store.apply(command);
-    queue.failOver();
+  void aRetryGoesToThePartitionOfTheLateWrite() {
+    queue.topics.append(0);
+    ProduceCommand attempt = failOverInDoubt(false, queue.receive());
+    pass(40);
+    TopicImage dead = queue.broker.image().topic(SimTopics.DEAD).orElseThrow();
+    for (int partition = 2; partition < 5; partition++) {
+      queue.broker.change(new MetadataRecord.PartitionRecord(dead.id(), partition, dead.partitions().getFirst()));
+    }
     repair();
-    assertThat(letters()).isEqualTo(3);
-    queue.redrive();
-    assertThat(queue.drain(ACK)).containsExactlyInAnyOrder("old0", "new0");
+    arriveIf(true, attempt);
+    assertThat(IntStream.range(0, 5).map(partition -> queue.topics.records(SimTopics.DEAD, partition).size()).sum())
+        .isEqualTo(2);
   }
 }

@@ -154,6 +154,7 @@ final class CheckpointRestore {
     result.set(END_OFFSETS, array(partitions, contents::end));
     result.set(REDRIVE_OFFSETS, translateAll(source.path(REDRIVE_OFFSETS), contents));
     source.path("windows").valueStream().limit(partitions).forEach(result.withArrayProperty("windows")::add);
+    source.path("late").forEach(letter -> result.withArrayProperty("late").add(letter));
     int surplus = Math.max(0, source.path(SIGNERS).size() - MAX_SIGNERS);
     source.path(SIGNERS).valueStream().skip(surplus).forEach(signer -> {
       ObjectNode restored = signer.deepCopy();

@@ -7,6 +7,7 @@ import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Objects;
 import java.util.UUID;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
@@ -49,9 +50,14 @@ public record Checkpoint(@Nullable List<Long> nextOffsets, List<Unsettled> unset
    *
    * @param redriveOffsets the first offset that no redrive has examined
    * @param endOffsets in a restore, the end of the restored records
+   * @param late the letters that a redrive accepts once, regardless of the windows
    */
   public record Letters(List<Long> redriveOffsets, List<ReplayWindow> windows, List<LetterSigner> signers,
-      List<Long> endOffsets) {}
+      List<Long> endOffsets, @JsonInclude(JsonInclude.Include.NON_EMPTY) List<LateLetter> late) {
+    public Letters {
+      late = Objects.requireNonNullElse(late, List.of());
+    }
+  }
 
   /**
    * The position at which a page starts.
@@ -112,7 +118,7 @@ public record Checkpoint(@Nullable List<Long> nextOffsets, List<Unsettled> unset
     RedriveCursor cursor = state.redriveCursor();
     return new Letters(cursor.topicId().equals(topic.id()) ? cursor.offsets() : List.of(),
         state.letters().examined().windowsOf(topic.name()), state.letters().restoredIn(topic.id()).signers(),
-        List.of());
+        List.of(), state.letters().late().all());
   }
 
   /**
@@ -149,6 +155,7 @@ public record Checkpoint(@Nullable List<Long> nextOffsets, List<Unsettled> unset
       state.letters().set(LetterLedger.Restored.nothing(requestId));
     } else {
       state.letters().set(new LetterLedger.Examined(topic.name(), topic.id(), letters.windows(), 0, 0));
+      state.letters().late().restore(letters.late());
       state.setRedriveCursor(new RedriveCursor(topic.id(), letters.redriveOffsets(), 0, 0, 0, false));
       state.letters().set(new LetterLedger.Restored(requestId, topic.id(), letters.endOffsets(), letters.signers()));
     }

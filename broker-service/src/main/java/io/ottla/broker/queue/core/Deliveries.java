@@ -225,17 +225,6 @@ final class Deliveries {
     }
   }
 
-  /**
-   * Gives a dead record another holder, and so another lease. The record leaves its batch, and its letter gets a new
-   * serial number and a new idempotency key. The sign stays, because it stores the cause.
-   */
-  void renewDeath(Entry entry) {
-    partition.unlink(entry);
-    long scrambled = (((entry.holder + 1) * 0x9e3779b97f4a7c15L) >>> 2) + 2;
-    entry.holder = entry.holder < Entry.RETURNED ? -scrambled : scrambled;
-    partition.link(entry, Entry.State.DYING);
-  }
-
   /** Settles a dead record whose copy is acknowledged, or that is lost because its original is gone. */
   void settleDead(long offset, long holder, boolean copied) {
     Entry entry = entries.get(offset);

@@ -6,12 +6,14 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
 import java.util.UUID;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The part of a queue's state that tells its own dead letters from forged and replayed ones. Its size does not depend
- * on the number of dead letters. A queue changes it only from metadata level 4. Not thread-safe.
+ * The part of a queue's state that tells its own dead letters from forged and replayed ones. Its size is bounded for
+ * any number of dead letters. A queue changes it only from metadata level 4. Not thread-safe.
  *
  * <pre>
  *  type        key    value, version 1
@@ -19,17 +21,20 @@ import org.jspecify.annotations.Nullable;
  *  5 batch     queue  number, partitions, written, list of leases (generation, partition, offset, holder)
  *  6 examined  queue  topic, topic id, list of windows (signer, batch, seen), accounted, last removed
  *  7 restored  queue  request id, topic id, list of end offsets, list of signers (id, key, end offsets, shifts)
+ * 12 late      queue  list of {@link LateLetters} (signer, serial number, lease, partitions)
  * </pre>
  */
 public final class LetterLedger {
   static final int BATCH = 5;
   static final int EXAMINED = 6;
   static final int RESTORED = 7;
+  static final int LATE = 12;
   private static final UUID NO_TOPIC = new UUID(0, 0);
   /** The estimated heap size of a decoded record for each of its stored bytes. */
   private static final int HEAP_FACTOR = 4;
 
   private final QueueState queue;
+  private final LateLetters late;
   /** The size of the stored value of each type. */
   private final Map<Integer, Integer> stored = new HashMap<>();
   private Batch batch = new Batch(0, 1, 0, List.of());
@@ -44,8 +49,12 @@ public final class LetterLedger {
    */
   private record Batch(long number, int partitions, long written, List<Lease> leases) {}
 
-  /** A dead record with the serial number of its letter, and the partition count with which the letter is routed. */
-  public record Numbered(DeadRecord dead, long serial, int partitions) {}
+  /**
+   * A dead record with the serial number of its letter, and the partition count with which the letter is routed.
+   *
+   * @param late whether the letter is one of the {@link LateLetters}
+   */
+  public record Numbered(DeadRecord dead, long serial, int partitions, boolean late) {}
 
   /**
    * What redrives have found in the dead-letter topic.
@@ -79,6 +88,7 @@ public final class LetterLedger {
 
   LetterLedger(QueueState queue) {
     this.queue = queue;
+    this.late = new LateLetters(queue, this);
   }
 
   /**
@@ -107,10 +117,33 @@ public final class LetterLedger {
     for (int i = 0; i < batch.leases().size(); i++) {
       DeadRecord dead = queue.dying(batch.leases().get(i));
       if (dead != null) {
-        rest.add(new Numbered(dead, batch.number() * ReplayWindow.BATCH_SIZE + i, batch.partitions()));
+        rest.add(Objects.requireNonNullElse(late.numbered(dead),
+            new Numbered(dead, batch.number() * ReplayWindow.BATCH_SIZE + i, batch.partitions(), false)));
       }
     }
     return rest;
+  }
+
+  /**
+   * Removes unreadable records from the current batch, so that the next batch can start. Returns false, and removes
+   * none, if there would be too many late letters.
+   *
+   * @param inDoubt the leases whose letters may have been sent
+   */
+  public boolean leaveBatch(Set<Lease> unreadable, Set<Lease> inDoubt) {
+    List<Numbered> leaving = rest().stream().filter(one -> unreadable.contains(one.dead().lease())).toList();
+    if (!late.add(leaving.stream().filter(one -> inDoubt.contains(one.dead().lease())).toList())) {
+      return false;
+    }
+    if (!leaving.isEmpty()) { // the other records keep their positions, which determine their serial numbers
+      set(new Batch(batch.number(), batch.partitions(), batch.written(),
+          batch.leases().stream().map(lease -> unreadable.contains(lease) ? Lease.NONE : lease).toList()));
+    }
+    return true;
+  }
+
+  public LateLetters late() {
+    return late;
   }
 
   /** Returns whether the queue has started the batch of a serial number. */
@@ -132,8 +165,7 @@ public final class LetterLedger {
   private void set(Batch next) {
     batch = next;
     RecordWriter out = QueueRecordFormat.value().number(next.number()).number(next.partitions()).number(next.written());
-    store(BATCH, out.list(next.leases(), lease -> out.number(lease.generation()).number(lease.partition())
-        .number(lease.offset()).number(lease.holder())));
+    store(BATCH, out.list(next.leases(), lease -> lease.write(out)));
   }
 
   public Examined examined() {
@@ -188,7 +220,7 @@ public final class LetterLedger {
         .text(signer.publicKey()).list(signer.endOffsets(), out::number).list(signer.shifts(), out::number)));
   }
 
-  private void store(int type, RecordWriter value) {
+  void store(int type, RecordWriter value) {
     byte[] bytes = value.bytes();
     queue.append(type, bytes);
     account(type, bytes.length);
@@ -207,8 +239,8 @@ public final class LetterLedger {
   /** @param bytes the size of the stored value */
   void restore(int type, RecordReader in, int bytes) {
     switch (type) {
-      case BATCH -> batch = new Batch(in.number(), in.natural(), in.number(),
-          in.list(() -> new Lease(in.natural(), in.natural(), in.number(), in.number())));
+      case BATCH -> batch = new Batch(in.number(), in.natural(), in.number(), in.list(() -> Lease.read(in)));
+      case LATE -> late.restore(in);
       case EXAMINED -> examined = new Examined(in.text(), in.id(),
           in.list(() -> new ReplayWindow(in.id(), in.number(), in.integer())), in.number(), in.natural());
       case RESTORED -> restored = new Restored(in.number(), in.id(), in.list(in::number),

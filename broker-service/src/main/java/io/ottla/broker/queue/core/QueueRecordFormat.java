@@ -25,6 +25,7 @@ import java.util.UUID;
  *                                       the copies, list of start offsets; from metadata level 4
  * 11 cancelled  queue                   list of (partition, generation, offset, deliveries), list of (partition,
  *                                       highest evicted offset); from metadata level 4
+ * 12 late       queue                   see {@link LetterLedger}
  *
  *  totals       [lost records, [filtered records, cancelled records]]
  *  entry        offset - first offset, deliveries, holder, and one of:

@@ -85,7 +85,7 @@ public final class QueueState {
         case QueueRecordFormat.PAGE -> partition(key.natural()).restorePage(key.natural(), value, now);
         case QueueRecordFormat.REDRIVE -> redriveCursor = QueueRecordFormat.redrive(value);
         case QueueRecordFormat.FAILURE -> lastFailure = QueueRecordFormat.failure(value);
-        case LetterLedger.BATCH, LetterLedger.EXAMINED, LetterLedger.RESTORED ->
+        case LetterLedger.BATCH, LetterLedger.EXAMINED, LetterLedger.RESTORED, LetterLedger.LATE ->
             letters.restore(type, value, record.value().length);
         case QueueRecordFormat.RESTARTS -> restarts = value.number();
         case QueueRecordFormat.SEEKS -> restoreSeeks(StoredSeeks.read(value));
@@ -268,6 +268,13 @@ public final class QueueState {
   DeadRecord dying(Lease lease) {
     QueuePartition partition = of(lease);
     return partition == null ? null : partition.dying(lease.offset(), lease.holder());
+  }
+
+  /** Returns whether the dead record of a lease is still to be copied, even if it is suspended. */
+  boolean isDying(Lease lease) {
+    QueuePartition partition = of(lease);
+    Entry entry = partition == null ? null : partition.entry(lease.offset());
+    return entry != null && entry.state == Entry.State.DYING && entry.holder == lease.holder();
   }
 
   public UnreadableRecords unreadable() {

@@ -40,7 +40,7 @@ public enum RecordAction {
       return Copies.areIn(number) || offset < queue.next(number) ? ofSettled(queue.cancellations(), number, offset)
           : new Response(Result.UNREAD, 0);
     }
-    // A suspended dead record has no letter, and none is being written.
+    // The queue is not writing the letter of a suspended dead record.
     if (entry.state == Entry.State.DYING && !(this == CANCEL && partition.entries().suspended().contains(entry))) {
       return new Response(Result.SETTLED, 0);
     }

@@ -5,7 +5,7 @@ import java.util.UUID;
 /**
  * An anti-replay window, as in IPsec, for one partition of a dead-letter topic. A queue numbers its dead letters in
  * batches, and starts a batch only after the previous one is written. A letter is therefore a replay if it follows a
- * letter of a later batch, or one with the same serial number.
+ * letter of a later batch, or one with the same serial number. The only exceptions are the {@link LateLetters}.
  *
  * @param signer the id of the queue that has signed the last accepted letter; it changes only at a restore
  * @param seen one bit for each accepted letter of the batch

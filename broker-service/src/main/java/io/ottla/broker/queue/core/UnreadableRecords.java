@@ -89,11 +89,7 @@ public final class UnreadableRecords {
    */
   public void suspendDead(Lease lease, Set<Lease> pending, String reason, Now now) {
     QueuePartition partition = queue.of(lease);
-    Entry entry = partition == null ? null : partition.entry(lease.offset());
-    if (partition != null && entry != null && entry.state == Entry.State.DYING && entry.holder == lease.holder()) {
-      if (queue.definition().deadLetterSecret() != null) { // an unsigned letter is valid in any order
-        partition.deliveries().renewDeath(entry);
-      }
+    if (partition != null && queue.isDying(lease)) {
       suspend(lease.partition(), lease.offset(), partition.entries().dying().stream()
           .filter(one -> !pending.contains(partition.leaseOf(one))).toList(), reason, now);
       queue.markDeliverable(); // suspended records do not count as in flight

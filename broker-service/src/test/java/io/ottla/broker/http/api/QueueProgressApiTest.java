@@ -161,9 +161,13 @@ class QueueProgressApiTest {
     assertThat(receive(9)).isEmpty();
     checkpoint.withObject("/dead_letters").putArray("end_offsets").add(1);
     checkpoint.withObject("/dead_letters/signers/0").putArray("end_offsets").add(1);
+    checkpoint.withObject("/dead_letters").putArray("late").addObject().put("serial", 99)
+        .set("signer", checkpoint.at("/dead_letters/signers/0/queue_id"));
     assertThat(send("POST", QUEUE + "/checkpoint", checkpoint.toString()).body()).isEqualTo("{\"accepted\":1}");
 
     assertThat(json(ApiServer.get(QUEUE)).has("restoring")).isFalse();
+    assertThat(json(ApiServer.get(QUEUE + "/checkpoint")).at("/dead_letters/late"))
+        .isEqualTo(checkpoint.at("/dead_letters/late"));
     assertThat(receive(9).findValuesAsText("offset")).containsExactly("1");
     assertThat(send("POST", QUEUE + "/redrive", "").body()).isEqualTo("{\"redriven\":1,\"missing\":0}");
     assertThat(receive(9).toString()).startsWith("[{\"topic\":\"work\",\"key\":null,\"value\":0,\"partition\":0,"
@@ -177,7 +181,8 @@ class QueueProgressApiTest {
     send("PUT", QUEUE, SETTINGS + ",'start':'restore'}");
     for (String body : List.of("{'unsettled':[null]}", "{'unsettled':[{'partition':1073741824,'offset':0}]}",
         "{'unsettled':[{'partition':0,'offset':1},{'partition':0,'offset':0}]}", "{'next_offsets':[-1]}",
-        "{'dead_letters':{}}", "{'next_offsets':[],'dead_letters':{'signers':[{'public_key':''}]}}")) {
+        "{'dead_letters':{}}", "{'next_offsets':[],'dead_letters':{'signers':[{'public_key':''}]}}",
+        "{'next_offsets':[],'dead_letters':{'late':[{'serial':1}]}}")) {
       assertThat(outcome(send("POST", QUEUE + "/checkpoint", body))).as(body).isEqualTo("422/422");
     }
     assertThat(outcome(ApiServer.get(QUEUE + "/checkpoint?page=1"))).isEqualTo("400/400");

@@ -25,6 +25,7 @@ import io.ottla.broker.queue.core.Copies;
 import io.ottla.broker.queue.core.KeyBacklog;
 import io.ottla.broker.queue.core.Lease;
 import io.ottla.broker.queue.core.LeaseRange;
+import io.ottla.broker.queue.core.LateLetter;
 import io.ottla.broker.queue.core.LetterPosition;
 import io.ottla.broker.queue.core.LetterSigner;
 import io.ottla.broker.queue.core.ListedRecord;
@@ -208,7 +209,8 @@ record CoordinatorSamples(CoordinatorExchanges exchanges) {
     Checkpoint checkpoint = new Checkpoint(List.of(6L, 7L),
         List.of(new Checkpoint.Unsettled(1, 2, TIME_MS, new LetterPosition(3, 4))),
         new Checkpoint.Letters(List.of(8L), List.of(new ReplayWindow(new UUID(1, 2), 9, -10)),
-            List.of(new LetterSigner(new UUID(1, 2), "key", List.of(11L), List.of(12L, 13L))), List.of(14L)));
+            List.of(new LetterSigner(new UUID(1, 2), "key", List.of(11L), List.of(12L, 13L))), List.of(14L),
+            List.of()));
     exchanges.queue("backup", new QueueCall.Backup(queue, new Checkpoint.Cursor(2, 3, 41, false)),
         new Checkpoint.Page(checkpoint, new Checkpoint.Cursor(2, 4, 42, false), 15));
     exchanges.queue("backup backwards", new QueueCall.Backup(queue, new Checkpoint.Cursor(2, 3, 41, true)),
@@ -216,6 +218,10 @@ record CoordinatorSamples(CoordinatorExchanges exchanges) {
     exchanges.queue("backlogs", new QueueCall.DescribeBacklogs(queue),
         new QueueCall.Backlogs(List.of(new QueueCall.Backlog(41, 7), new QueueCall.Backlog(3, -1))));
     exchanges.queue("restore", new QueueCall.Restore(queue, 9, checkpoint), 1);
+    exchanges.queue("restore with a late letter",
+        new QueueCall.Restore(queue, 9, new Checkpoint(List.of(), List.of(), new Checkpoint.Letters(List.of(),
+            List.of(), List.of(), List.of(), List.of(new LateLetter(new UUID(1, 2), 33))))),
+        0);
   }
 
   private void transactions() {

@@ -17,6 +17,7 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.UUID;
 import org.junit.jupiter.api.Test;
 
@@ -44,6 +45,8 @@ class LetterRecordGoldenTest {
         .set(new LetterLedger.Examined("dead", TOPIC_ID, List.of(new ReplayWindow(SIGNER, 12, -13)), 14, 15));
     sample.letters().set(new LetterLedger.Restored(16, TOPIC_ID, List.of(17L),
         List.of(new LetterSigner(SIGNER, "key", List.of(18L), List.of(19L)))));
+    Set<Lease> inDoubt = Set.copyOf(sample.letters().batchLeases());
+    sample.letters().leaveBatch(inDoubt, inDoubt);
 
     GoldenFile golden = GoldenFile.open("queue-letters.txt");
     List<StateRecord> stored = new ArrayList<>();
@@ -69,6 +72,6 @@ class LetterRecordGoldenTest {
   private static List<Object> view(QueueState state) {
     LetterLedger letters = state.letters();
     return List.of(letters.nextBatch(9), letters.written(), letters.examined(), letters.restoredIn(TOPIC_ID),
-        state.lowestLetter(TOPIC_ID, 2, false), state.heapBytes());
+        letters.late().all(), state.lowestLetter(TOPIC_ID, 2, false), state.heapBytes());
   }
 }

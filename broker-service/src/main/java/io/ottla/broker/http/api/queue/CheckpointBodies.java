@@ -6,6 +6,8 @@ import io.ottla.broker.http.api.docs.RecordShapes.Required;
 import io.ottla.broker.queue.Ed25519;
 import io.ottla.broker.queue.core.Checkpoint;
 import io.ottla.broker.queue.core.Copies;
+import io.ottla.broker.queue.core.LateLetter;
+import io.ottla.broker.queue.core.LateLetters;
 import io.ottla.broker.queue.core.LetterPosition;
 import io.ottla.broker.queue.core.LetterSigner;
 import io.ottla.broker.queue.core.ReplayWindow;
@@ -70,6 +72,13 @@ final class CheckpointBodies {
     }
   }
 
+  @Schema(name = "LateDeadLetter", description = "A dead letter that a redrive accepts once, even after later ones.")
+  record Late(UUID signer, Long serial) {
+    LateLetter parse() {
+      return new LateLetter(QueueFields.required("signer", signer), natural("serial", serial));
+    }
+  }
+
   @Schema(name = "DeadLetterSigner")
   record Signer(UUID queueId,
       @Schema(description = "An Ed25519 public key, as 64 hexadecimal digits.") String publicKey,
@@ -95,24 +104,22 @@ final class CheckpointBodies {
       List<Window> windows,
       @Schema(description = SIGNERS) List<Signer> signers,
       @JsonInclude(JsonInclude.Include.NON_EMPTY) @Schema(
-          description = "In a restore: by partition, the end of the restored records.") List<Long> endOffsets) {
+          description = "In a restore: by partition, the end of the restored records.") List<Long> endOffsets,
+      @JsonInclude(JsonInclude.Include.NON_EMPTY) List<Late> late) {
     static Letters of(Checkpoint.Letters letters, List<LetterSigner> signers) {
       return new Letters(letters.redriveOffsets(),
           letters.windows().stream().map(one -> new Window(one.signer(), one.batch(), one.seen())).toList(),
           signers.stream().map(one -> new Signer(one.queueId(), one.publicKey(), one.endOffsets(), one.shifts()))
               .toList(),
-          List.of());
+          List.of(), letters.late().stream().map(one -> new Late(one.signer(), one.serial())).toList());
     }
 
     Checkpoint.Letters parse() {
-      List<Signer> given = items("signers", signers);
-      if (given.size() > Checkpoint.MAX_SIGNERS) {
-        throw ErrorCode.INCOMPLETE_REQUEST
-            .exception("'signers' may have at most " + Checkpoint.MAX_SIGNERS + " items.");
-      }
+      List<Signer> given = items("signers", signers, Checkpoint.MAX_SIGNERS);
       return new Checkpoint.Letters(offsets("redrive_offsets", redriveOffsets),
           items("windows", windows).stream().map(Window::parse).toList(), given.stream().map(Signer::parse).toList(),
-          offsets("end_offsets", endOffsets));
+          offsets("end_offsets", endOffsets),
+          items("late", late, LateLetters.MAX_LETTERS).stream().map(Late::parse).toList());
     }
   }
 
@@ -187,6 +194,14 @@ final class CheckpointBodies {
   private static <T> List<T> items(String field, @Nullable List<T> given) {
     List<T> items = Objects.requireNonNullElse(given, List.of());
     items.forEach(item -> QueueFields.required(field, item));
+    return items;
+  }
+
+  private static <T> List<T> items(String field, @Nullable List<T> given, int max) {
+    List<T> items = items(field, given);
+    if (items.size() > max) {
+      throw ErrorCode.INCOMPLETE_REQUEST.exception("'" + field + "' may have at most " + max + " items.");
+    }
     return items;
   }
 
