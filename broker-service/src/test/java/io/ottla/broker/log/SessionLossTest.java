@@ -113,6 +113,25 @@ class SessionLossTest extends GuardedLogs {
   }
 
   @Test
+  void theLossOfATieredLogOutlivesTheEndOfTieringAndARestart() {
+    PartitionLog log = open(CONFIG.tiered(0, -1));
+    append(log, request(1, 0));
+    deleteAll(log);
+    append(log, request(2, 0));
+    log.close();
+    disk.remove(Batches.ID, FILE);
+    log = open(CONFIG.tiered(0, -1));
+    log.updateConfig(CONFIG);
+
+    for (int restart = 0; restart < 2; restart++) {
+      assertRejects(log, request(1, 0));
+      assertThat(log.guards().match(request(2, 0), 1)).isInstanceOf(GuardMatch.Duplicate.class);
+      log.close();
+      log = open(CONFIG);
+    }
+  }
+
+  @Test
   void aLogOfAnEarlierReleaseOpensUnchanged() {
     PartitionLog log = withDeletedSession();
     disk.remove(Batches.ID, "sessions-required");

@@ -276,6 +276,19 @@ public final class GuardState {
     dropSessionsUpTo(Long.MAX_VALUE);
   }
 
+  /**
+   * Counts the sessions of a {@link KeyLoss} as evicted, because they outlive the end of tiering. Returns whether there
+   * is such a loss.
+   */
+  synchronized boolean evictLostSessions() {
+    evictedSessionMs = newestMissingSessionMs();
+    if (loss != null && tables != null) {
+      tables.sessions().removeBelow(loss.belowOffset());
+      account();
+    }
+    return loss != null;
+  }
+
   /** Returns whether the state has a session, or has evicted one that has not expired yet. */
   synchronized boolean hasUnexpiredSessions() {
     return sessionBytes > 0 || (evictedSessionMs > 0 && expiredAtMs - evictedSessionMs < SessionTable.IDLE_MS);

@@ -52,10 +52,10 @@ public final class GuardTracker {
   private boolean fileRequired;
   /** Whether recovery would treat a last mark below the log start offset as a loss of sessions. */
   private boolean sessionsRequired;
-  /** Unlike the other fields, it may be set concurrently with appends. */
+  /** Like {@link #stale}, and unlike the other fields, it may be set concurrently with appends. */
   private volatile boolean tiered;
   /** Whether the file describes batches that the log has lost. */
-  private boolean stale;
+  private volatile boolean stale;
   private long markedOffset;
   private long bytesSinceMark;
   private int batchesSinceMark;
@@ -76,6 +76,9 @@ public final class GuardTracker {
 
   /** Applies the topic's settings. Thread-safe. */
   public void configure(GuardLimits limits, boolean isTiered, long logStartOffset) {
+    if (tiered && !isTiered && state.evictLostSessions()) {
+      stale = true; // the file may have sessions with an outdated sequence
+    }
     tiered = isTiered;
     state.configure(limits);
     if (!isTiered) {

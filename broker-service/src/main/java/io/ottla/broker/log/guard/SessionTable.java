@@ -8,6 +8,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.UUID;
 import java.util.function.Consumer;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -162,7 +163,16 @@ final class SessionTable {
 
   /** Removes the sessions whose last request was at or before the time. */
   void removeUpTo(long timeMs) {
-    sessions.values().removeIf(history -> history.getLast().guard().timeMs() <= timeMs);
+    removeByLastRequest(last -> last.guard().timeMs() <= timeMs);
+  }
+
+  /** Removes the sessions whose last request is below the offset. */
+  void removeBelow(long offset) {
+    removeByLastRequest(last -> last.baseOffset() < offset);
+  }
+
+  private void removeByLastRequest(Predicate<GuardEntry> filter) {
+    sessions.values().removeIf(history -> filter.test(history.getLast()));
     requests = sessions.values().stream().mapToInt(List::size).sum();
   }
 
