@@ -52,19 +52,25 @@ public final class ObjectMeta {
    * @throws RemoteFormatException if the content is corrupt or describes another object
    */
   public static ObjectMeta decode(byte[] content, RemoteObject object) {
+    ObjectMeta meta = decode(content);
+    RemoteFormatException.require(meta.bytes.getLong(BASE_OFFSET) == object.baseOffset()
+        && meta.endOffset() == object.endOffset() && meta.bytes.getLong(SIZE) == object.size(),
+        "the offsets or the size differ from those in the manifest");
+    return meta;
+  }
+
+  /** Like {@link #decode(byte[], RemoteObject)}, for an object that no manifest names. */
+  public static ObjectMeta decode(byte[] content) {
     ByteBuffer bytes = ByteBuffer.wrap(content);
     int end = content.length - Integer.BYTES;
     RemoteFormatException.require(end >= HEADER_BYTES && bytes.getInt(end) == crc(bytes.slice(0, end)),
         "the checksum does not match");
     RemoteFormatException.require(bytes.getInt(0) == MAGIC, "the format is unknown");
-    RemoteFormatException.require(bytes.getLong(BASE_OFFSET) == object.baseOffset()
-        && bytes.getLong(END_OFFSET) == object.endOffset() && bytes.getLong(SIZE) == object.size(),
-        "the offsets or the size differ from those in the manifest");
     long tables = Integer.BYTES * count(bytes, CHUNKS) + INDEX_ENTRY_BYTES * count(bytes, INDEX_ENTRIES)
         + EPOCH_BYTES * count(bytes, EPOCHS) + ABORT_BYTES * count(bytes, ABORTS);
     RemoteFormatException.require(HEADER_BYTES + tables == end && bytes.getInt(INDEX_ENTRIES) > 0
         && bytes.getInt(CHUNK_BYTES) > 0
-        && bytes.getInt(CHUNKS) == Math.ceilDiv(object.size(), bytes.getInt(CHUNK_BYTES)),
+        && bytes.getInt(CHUNKS) == Math.ceilDiv(bytes.getLong(SIZE), bytes.getInt(CHUNK_BYTES)),
         "the tables have invalid sizes");
     return new ObjectMeta(bytes);
   }
@@ -84,6 +90,11 @@ public final class ObjectMeta {
     byte[] content = new byte[bytes.capacity()];
     bytes.get(0, content);
     return content;
+  }
+
+  /** Returns the offset after the object's last record. */
+  public long endOffset() {
+    return bytes.getLong(END_OFFSET);
   }
 
   /** Returns the heap that this instance holds, for the accounting of a cache. */

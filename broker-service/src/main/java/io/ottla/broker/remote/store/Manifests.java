@@ -92,6 +92,11 @@ public final class Manifests {
     return decoding(object.metaKey(), () -> ObjectMeta.decode(bucket.read(object.metaKey(), MAX_OBJECT_BYTES), object));
   }
 
+  /** Downloads the {@code .meta} of an object that no manifest names. */
+  public ObjectMeta unlistedMeta(String metaKey) {
+    return decoding(metaKey, () -> ObjectMeta.decode(bucket.read(metaKey, MAX_OBJECT_BYTES)));
+  }
+
   /** Returns whether the bucket has responded, and the object is missing or corrupt. */
   public static boolean isLost(BucketException failure) {
     return failure.reason() == Reason.MISSING || failure.reason() == Reason.CORRUPT;

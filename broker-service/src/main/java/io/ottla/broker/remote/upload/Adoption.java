@@ -6,6 +6,7 @@ import io.ottla.broker.remote.bucket.BucketException;
 import io.ottla.broker.remote.format.Manifest;
 import io.ottla.broker.remote.format.ObjectKeys;
 import io.ottla.broker.remote.format.ObjectKeys.Name;
+import io.ottla.broker.remote.format.ObjectMeta;
 import io.ottla.broker.remote.format.ObjectMetaBuilder.Built;
 import io.ottla.broker.remote.format.RemoteObject;
 import io.ottla.broker.remote.store.Manifests;
@@ -31,6 +32,16 @@ final class Adoption {
    *     otherwise -1
    */
   record Result(Manifest manifest, long resetFrom) {}
+
+  /** The state of an object that the adopted manifest does not name. */
+  private enum Unlisted {
+    /** The adopted manifest or the leader has its records, or they were deleted. */
+    DISPENSABLE,
+    /** Only the object has some of its records, but the leader's log has already passed or replaced them. */
+    UNIQUE,
+    /** Only the object has some of its records, and the leader's log would replace them. */
+    ENDANGERED
+  }
 
   private final String directory;
   private final UploadContext context;
@@ -103,23 +114,55 @@ final class Adoption {
    */
   private void detachUnlisted(Tiering tiering, Manifest adopted, Leader leader) {
     Name newest = null;
-    Name beyondLog = null;
+    Name endangered = null;
     for (Bucket.Entry entry : context.bucket().entries(directory, true)) {
       Name name = ObjectKeys.parse(entry.key());
-      if (name != null && name.type() == ObjectKeys.Type.LOG && isEligible(name, tiering)
-          && name.number() >= adopted.endOffset() && !leader.has(name.number())) {
-        newest = newest == null || Name.OLDEST_FIRST.compare(name, newest) > 0 ? name : newest;
-        beyondLog = name.number() >= leader.log().logEndOffset() ? name : beyondLog;
+      // A deletion of records can move the end of an empty manifest into an object.
+      if (name != null && isEligible(name, tiering)
+          && (name.number() >= adopted.endOffset() || adopted.startOffset() == adopted.endOffset())) {
+        Unlisted state = switch (name.type()) {
+          case LOG -> byBaseOffset(name.number(), adopted, leader);
+          case META -> name.number() < leader.log().logEndOffset() ? byLastRecord(name, adopted, leader)
+              : Unlisted.DISPENSABLE;
+          case PRODUCERS, MANIFEST, PAGE -> Unlisted.DISPENSABLE;
+        };
+        if (state != Unlisted.DISPENSABLE) {
+          newest = newest == null || Name.OLDEST_FIRST.compare(name, newest) > 0 ? name : newest;
+          endangered = state == Unlisted.ENDANGERED ? name : endangered;
+        }
       }
     }
-    if (beyondLog != null && !tiering.settings().lossAccepted()) {
-      throw new BucketException(BucketException.Reason.MISSING, "No manifest names " + beyondLog.key()
+    if (endangered != null && !tiering.settings().lossAccepted()) {
+      throw new BucketException(BucketException.Reason.MISSING, "No manifest names " + endangered.key()
           + ", whose records the leader lacks. Restore a deleted manifest, or set " + RemoteConfigs.ACCEPT_LOSS
           + "=true.");
     }
     if (newest != null) {
       detached.addAllUpTo(newest, "neither the adopted manifest nor the leader has the records of " + newest.key());
     }
+  }
+
+  private static Unlisted byBaseOffset(long offset, Manifest adopted, Leader leader) {
+    if (offset < adopted.endOffset() || leader.has(offset)) {
+      return Unlisted.DISPENSABLE;
+    }
+    return offset >= leader.log().logEndOffset() ? Unlisted.ENDANGERED : Unlisted.UNIQUE;
+  }
+
+  /** A key has only the base offset, but the leader's log can end or diverge inside the object. */
+  private Unlisted byLastRecord(Name metaName, Manifest adopted, Leader leader) {
+    ObjectMeta meta = Manifests.unlessLost(() -> context.manifests().unlistedMeta(metaName.key()));
+    if (meta == null) {
+      return Unlisted.ENDANGERED;
+    }
+    PartitionLog log = leader.log();
+    long last = meta.endOffset() - 1;
+    int epoch = meta.epochs().getLast().epoch();
+    if (last < adopted.endOffset() || (leader.has(last) && log.epochOf(last) == epoch)) {
+      return Unlisted.DISPENSABLE;
+    }
+    boolean hasNewerRecords = leader.has(log.logEndOffset() - 1) && log.epochOf(log.logEndOffset() - 1) > epoch;
+    return last >= log.logStartOffset() && !hasNewerRecords ? Unlisted.ENDANGERED : Unlisted.UNIQUE;
   }
 
   private static boolean isEligible(Name name, Tiering tiering) {

@@ -16,6 +16,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** A quorum recovery loses two commits, and the newer of their manifests is not intact. */
 class AdoptionTest {
@@ -115,5 +116,48 @@ class AdoptionTest {
     cluster.settle();
     cluster.passSweep();
     assertThat(cluster.bucket.keys()).containsAll(keys);
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void aLeaderWhoseLogEndsInsideTheLastObjectOfADeletedManifestWaits(boolean corruptMeta) {
+    RemoteObject last = cluster.objects().getLast();
+    assertThat(last.baseOffset()).isLessThan(86);
+    byte[] manifest = cluster.bucket.bytes(newest);
+    byte[] meta = cluster.bucket.bytes(last.metaKey()).clone();
+    cluster.bucket.remove(newest);
+    if (corruptMeta) {
+      cluster.bucket.corrupt(last.metaKey(), 20);
+    }
+    cluster.brokers.forEach(broker -> broker.log.truncation().truncateTo(86));
+    cluster.recoverQuorum(copy);
+    assertThatThrownBy(cluster::settle).hasMessageContainingAll(last.metaKey(), RemoteConfigs.ACCEPT_LOSS);
+    assertThat(cluster.acceptsAppends()).isFalse();
+
+    cluster.bucket.store(newest, manifest);
+    cluster.bucket.store(last.metaKey(), meta);
+    cluster.settle();
+    assertThat(cluster.remote().endOffset()).isEqualTo(88).isEqualTo(cluster.end());
+  }
+
+  @Test
+  void anAcceptedLossKeepsTheObjectInWhichTheLeadersLogEnds() {
+    RemoteObject last = cluster.objects().getLast();
+    cluster.bucket.remove(newest);
+    cluster.brokers.forEach(broker -> broker.log.truncation().truncateTo(86));
+    cluster.recoverQuorum(copy);
+    cluster.acceptLoss();
+    cluster.settle();
+    cluster.passSweep();
+    assertThat(cluster.bucket.keys()).contains(last.key(), last.metaKey());
+  }
+
+  @Test
+  void aLeaderThatHasAllRecordsOfADeletedManifestUploadsThemAgain() {
+    cluster.bucket.remove(newest);
+    cluster.recoverQuorum(copy);
+    cluster.sync();
+    assertThat(cluster.remote().endOffset()).isEqualTo(88);
+    assertThat(cluster.detachedManifests()).isEmpty();
   }
 }
