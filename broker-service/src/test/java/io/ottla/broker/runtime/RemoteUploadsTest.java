@@ -118,9 +118,19 @@ class RemoteUploadsTest extends SteppedBrokers {
   }
 
   private UUID tiered(int partitions, RemoteOrigin... origins) {
-    change(new MetadataRecord.FeatureLevel(MetadataLevel.FEATURE, MetadataLevel.RELEASE_0_3));
+    if (image.level() < MetadataLevel.RELEASE_0_3) {
+      change(new MetadataRecord.FeatureLevel(MetadataLevel.FEATURE, MetadataLevel.RELEASE_0_3));
+    }
     UUID topic = topic(partitions, 2, 1);
     change(new RemoteRecord.Topic(topic, RemoteTopic.Kind.TIERED, 2, 2, List.of(origins)));
+    return topic;
+  }
+
+  /** Returns a topic whose first partition awaits its adoption. */
+  private UUID unverified(int partitions) {
+    UUID topic = tiered(partitions);
+    change(new RemoteRecord.Topic(topic, RemoteTopic.Kind.TIERED, 3, 2, List.of()),
+        new MetadataRecord.PartitionChange(topic, 0, null, null, null, null, null, null, 1, null, null));
     return topic;
   }
 
@@ -188,11 +198,9 @@ class RemoteUploadsTest extends SteppedBrokers {
 
   @Test
   void anAdoptionStartsAndIsRetriedBeforeTheRegularCheckAndTheStatusExplainsTheRejectedWrites() {
-    UUID topic = tiered(2);
+    UUID topic = unverified(2);
     TopicIdPartition id = new TopicIdPartition(topic, 0);
-    change(new RemoteRecord.Topic(topic, RemoteTopic.Kind.TIERED, 3, 2, List.of()),
-        new RemoteRecord.Log(topic, 1, RemoteLog.none(3)),
-        new MetadataRecord.PartitionChange(topic, 0, null, null, null, null, null, null, 1, null, null));
+    change(new RemoteRecord.Log(topic, 1, RemoteLog.none(3)));
     try (RemoteUploads hourly = uploads(60 * MINUTE_MS)) {
       try (var _ = bucket.fail(Reason.UNAVAILABLE, _ -> true)) {
         hourly.start();
@@ -201,6 +209,7 @@ class RemoteUploadsTest extends SteppedBrokers {
         assertThat(requireNonNull(requireNonNull(status.partitions().get(id)).failure()).message())
             .contains("rejects writes", "Injected failure", RemoteConfigs.ACCEPT_LOSS);
       }
+      clockMs.addAndGet(1_000);
       await(() -> requireNonNull(image.remote().topic(topic)).isVerified(0));
       assertThat(replica(1, topic, 0).awaitsAdoption()).isFalse();
       assertThat(status.partitions()).as("the poll skips the verified partition").containsOnlyKeys(id);
@@ -228,6 +237,31 @@ class RemoteUploadsTest extends SteppedBrokers {
       await(() -> replica(1, topic, 0).leads() && requireNonNull(status.partitions().get(id)).failure() == null);
     }
     assertThat(requireNonNull(replica(1, topic, 0).log().appender().duplicateOf(batch)).firstOffset()).isEqualTo(2);
+  }
+
+  @Test
+  void aFailingAdoptionBacksOffExponentiallyUpToALimit() {
+    UUID topic = unverified(1);
+    AtomicLong attempts = new AtomicLong();
+    TopicIdPartition id = new TopicIdPartition(topic, 0);
+    try (var _ = bucket.fail(Reason.UNAVAILABLE, _ -> attempts.incrementAndGet() > 0)) {
+      uploads.start();
+      long expected = 0;
+      for (long backoffMs : List.of(1_000L, 2_000L, 4_000L, 8_000L, 16_000L, 30_000L, 30_000L)) {
+        long attempt = ++expected;
+        await(() -> failedAt(id, clockMs.get()));
+        clockMs.addAndGet(backoffMs / 2);
+        awaitChecks();
+        assertThat(attempts).hasValue(attempt);
+        clockMs.addAndGet(backoffMs / 2);
+      }
+    }
+    await(() -> requireNonNull(image.remote().topic(topic)).isVerified(0));
+  }
+
+  private boolean failedAt(TopicIdPartition id, long timeMs) {
+    RemoteStatus.Progress progress = status.partitions().get(id);
+    return progress != null && progress.failure() != null && progress.failure().timeMs() == timeMs;
   }
 
   @Test

@@ -50,6 +50,7 @@ public final class RemoteUploads implements RemoteTask, AutoCloseable {
   private static final int WORKERS = 4;
   private static final int MAX_GARBAGE_KEYS = 20_000;
   private static final long ADOPTION_POLL_MS = 1_000;
+  private static final long MAX_ADOPTION_BACKOFF_MS = 30_000;
   private static final long SYNC_POLL_MS = 20;
   private static final long SYNC_RETRY_MS = 500;
   private static final String WRITES_REJECTED = "The leader rejects writes until its log is verified, unless you set "
@@ -217,6 +218,9 @@ public final class RemoteUploads implements RemoteTask, AutoCloseable {
     private boolean again;
     /** Whether the status has an entry from this task. Guarded by the enclosing instance. */
     private boolean reported;
+    /** The monotonic time before which a check does not retry a failed adoption. */
+    private volatile long adoptionDueMs = Long.MIN_VALUE;
+    private long adoptionBackoffMs;
     private @Nullable String lastProblem;
     private boolean deletionFailed;
 
@@ -253,7 +257,7 @@ public final class RemoteUploads implements RemoteTask, AutoCloseable {
         if (!leads && !busy && !uploader.hasRemainingWork()) {
           return false;
         }
-        if (!busy) {
+        if (!busy && !(replica.awaitsAdoption() && cluster.monotonicMs() < adoptionDueMs)) {
           schedule();
         }
         return true;
@@ -336,6 +340,7 @@ public final class RemoteUploads implements RemoteTask, AutoCloseable {
 
     /** Logs only the first of consecutive failures. */
     private void report(@Nullable String problem) {
+      backOff(problem != null && replica.awaitsAdoption());
       if (problem == null) {
         context.status().succeeded(id);
       } else if (isElected(replica)) {
@@ -346,6 +351,15 @@ public final class RemoteUploads implements RemoteTask, AutoCloseable {
         }
       }
       lastProblem = problem;
+    }
+
+    /** Exponential back-off with jitter, because all partitions of a recovered cluster start to wait together. */
+    private void backOff(boolean adoptionFailed) {
+      adoptionBackoffMs =
+          adoptionFailed ? Math.clamp(2 * adoptionBackoffMs, ADOPTION_POLL_MS, MAX_ADOPTION_BACKOFF_MS) : 0;
+      adoptionDueMs = adoptionFailed
+          ? cluster.monotonicMs() + adoptionBackoffMs - Math.floorMod(cluster.random(), adoptionBackoffMs / 2)
+          : Long.MIN_VALUE;
     }
   }
 }
