@@ -158,7 +158,7 @@ final class InProcessCluster implements AutoCloseable {
     groups.put(id, GroupWiring.addCoordinators(node, new GroupMemory(node.heap().account(HeapShare.GROUP_OFFSETS),
         node.heap().account(HeapShare.GROUP_CONSUMERS)), transactions));
     node.start(new BrokerNode.Ports(transactions, GroupCallCodec.endpoint(groups(id), node.endpointContext()),
-        RetentionHolds.NONE, RemoteRecords.NONE));
+        RetentionHolds.NONE, RemoteRecords.NONE, null));
   }
 
   /** Stops in order, as on SIGTERM. */

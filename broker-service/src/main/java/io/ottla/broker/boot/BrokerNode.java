@@ -30,6 +30,7 @@ import io.ottla.broker.partition.RemoteRecords;
 import io.ottla.broker.partition.RetentionHolds;
 import io.ottla.broker.partition.TransactionCheck;
 import io.ottla.broker.runtime.BrokerView;
+import io.ottla.broker.runtime.BucketCheck;
 import io.ottla.broker.runtime.LiveBrokerView;
 import io.ottla.broker.runtime.ReplicaManager;
 import io.ottla.broker.runtime.ThrottleStats;
@@ -97,9 +98,10 @@ public final class BrokerNode implements AutoCloseable {
    * @param embedded serves the coordinator requests that use a partition read as their envelope
    * @param holds lets retention and compaction wait for records that are still needed
    * @param remote reads the records that are only in the bucket
+   * @param bucket finds the tiering that a quorum recovery has lost; null if the broker has no bucket
    */
   public record Ports(TransactionCheck transactions, CoordinatorEndpoint<ForwardReadRequest, ?> embedded,
-      RetentionHolds holds, RemoteRecords remote) {}
+      RetentionHolds holds, RemoteRecords remote, @Nullable BucketCheck bucket) {}
 
   /**
    * @param onFatal called once with an unrecoverable failure; it should stop the process

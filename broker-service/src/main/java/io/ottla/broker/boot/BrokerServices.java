@@ -101,7 +101,7 @@ final class BrokerServices {
         () -> DiskReporter.report(manager, catalog.image()), onFailure);
     heartbeats = beat;
     manager.onStorageChange(beat::sendNow);
-    LogReporter reporter = new LogReporter(manager.metadata(), controllers::reportLogs,
+    LogReporter reporter = new LogReporter(manager.metadata(), controllers::reportLogs, ports.bucket(),
         work -> NodeThreads.start("ottla-log-report", work));
     beat.observe(response -> reporter.onHeartbeat(response.reportLogs()));
     follower = new MetadataFollower(metadataSource, catalog, listeners(manager, beat), session::clusterId, onFailure);

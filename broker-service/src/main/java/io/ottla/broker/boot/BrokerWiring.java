@@ -19,6 +19,7 @@ import io.ottla.broker.partition.RemoteRecords;
 import io.ottla.broker.partition.RetentionHolds;
 import io.ottla.broker.records.ClusterRecordGateway;
 import io.ottla.broker.runtime.BrokerView;
+import io.ottla.broker.runtime.BucketCheck;
 import io.ottla.common.config.Listener;
 import io.ottla.common.config.NodeConfig;
 import io.ottla.common.fault.NodeFaults;
@@ -143,9 +144,10 @@ public class BrokerWiring {
   BrokerLifecycle brokerLifecycle(BrokerNode node, FilterRegistrationBean<ApiFilter> clients,
       ClusterRecordGateway records, TransactionVerifier transactions,
       CoordinatorEndpoint<ForwardReadRequest, ?> embedded, RetentionHolds holds,
-      ObjectProvider<RemoteRecords> remote) {
+      ObjectProvider<RemoteRecords> remote, ObjectProvider<BucketCheck> bucket) {
     return new BrokerLifecycle(node,
-        new BrokerNode.Ports(transactions, embedded, holds, remote.getIfAvailable(() -> RemoteRecords.NONE)),
+        new BrokerNode.Ports(transactions, embedded, holds, remote.getIfAvailable(() -> RemoteRecords.NONE),
+            bucket.getIfAvailable()),
         clients.getFilter(), records);
   }
 

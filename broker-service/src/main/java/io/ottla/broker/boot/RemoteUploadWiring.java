@@ -9,6 +9,7 @@ import io.ottla.broker.remote.store.ObjectUploader;
 import io.ottla.broker.remote.store.RemoteCommits;
 import io.ottla.broker.remote.upload.RemoteUploads;
 import io.ottla.broker.remote.upload.UploadContext;
+import io.ottla.broker.remote.upload.UploadedTopics;
 import io.ottla.common.config.NodeConfig;
 import io.ottla.common.random.RandomSource;
 import org.springframework.context.annotation.Bean;
@@ -24,6 +25,11 @@ class RemoteUploadWiring {
       CheckpointGate checkpoints, RetentionHolds holds, RemoteStatus status) {
     return new UploadContext(bucket, manifests, uploader, checkpoints, holds,
         status, config.remoteStorage().taskIntervalMs());
+  }
+
+  @Bean
+  UploadedTopics uploadedTopics(Bucket bucket) {
+    return new UploadedTopics(bucket);
   }
 
   @Bean(initMethod = "start")

@@ -61,6 +61,10 @@ public final class RecoveredLogs {
     return knownBrokers;
   }
 
+  String clusterId() {
+    return session.clusterId();
+  }
+
   /** Returns every usable log, also if it is unassigned, and the logs that are or will be kept. */
   ReportLogsRequest report() {
     List<ReportLogsRequest.Log> logs = new ArrayList<>();

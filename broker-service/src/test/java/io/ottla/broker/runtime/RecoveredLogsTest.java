@@ -27,6 +27,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.UUID;
+import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -103,7 +104,7 @@ class RecoveredLogsTest {
     new LogReporter(host.manager.metadata(), request -> {
       logs.addAll(request.logs());
       return new ReportLogsResponse(metadataIndex);
-    }, Runnable::run).onHeartbeat(true);
+    }, null, Runnable::run).onHeartbeat(true);
     host.manager.metadata().retryDeferred();
     return logs;
   }
@@ -164,11 +165,35 @@ class RecoveredLogsTest {
         throw ErrorCode.BUSY.exception("retry");
       }
       return new ReportLogsResponse(recovered.end());
-    }, Runnable::run);
+    }, null, Runnable::run);
     for (int heartbeat = 0; heartbeat < 3; heartbeat++) {
       reporter.onHeartbeat(false);
     }
     assertThat(sent).hasSize(2);
+  }
+
+  @Test
+  void aFailedBucketCheckDelaysNoReportAndIsRetriedUntilTheMetadataHasItsResult() throws Exception {
+    restart();
+    List<ReportLogsRequest> sent = new ArrayList<>();
+    AtomicInteger checks = new AtomicInteger();
+    LogReporter reporter = new LogReporter(host.manager.metadata(), request -> {
+      sent.add(request);
+      return new ReportLogsResponse(recovered.end());
+    }, (_, _) -> checks.incrementAndGet() < 3 ? null : Map.of(known, 7L), Runnable::run);
+    for (int heartbeat = 0; heartbeat < 10; heartbeat++) {
+      reporter.onHeartbeat(false);
+    }
+    assertThat(checks).hasValue(2);
+    assertThat(sent).singleElement().extracting(ReportLogsRequest::uploadedTopics).isNull();
+
+    reporter.onHeartbeat(false);
+    reporter.onHeartbeat(false);
+    recovered.add(QuorumRecovery.recordOfBucketCheck(recovered.image()));
+    publish();
+    reporter.onHeartbeat(false);
+    assertThat(checks).hasValue(3);
+    assertThat(sent).hasSize(3).last().extracting(ReportLogsRequest::uploadedTopics).isEqualTo(Map.of(known, 7L));
   }
 
   @Test

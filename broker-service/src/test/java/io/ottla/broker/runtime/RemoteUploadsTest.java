@@ -21,6 +21,7 @@ import io.ottla.broker.remote.store.ObjectUploader;
 import io.ottla.broker.remote.store.RemoteCommits;
 import io.ottla.broker.remote.upload.RemoteUploads;
 import io.ottla.broker.remote.upload.UploadContext;
+import io.ottla.broker.remote.upload.UploadedTopics;
 import io.ottla.common.id.TopicIdPartition;
 import io.ottla.common.metadata.ConfigResource;
 import io.ottla.common.metadata.LeaderRecoveryState;
@@ -42,6 +43,7 @@ import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.util.Collections;
 import java.util.List;
+import java.util.Map;
 import java.util.UUID;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.atomic.AtomicLong;
@@ -262,6 +264,30 @@ class RemoteUploadsTest extends SteppedBrokers {
   private boolean failedAt(TopicIdPartition id, long timeMs) {
     RemoteStatus.Progress progress = status.partitions().get(id);
     return progress != null && progress.failure() != null && progress.failure().timeMs() == timeMs;
+  }
+
+  @Test
+  void onlyManifestsThatTheMetadataDoesNotAccountForShowLostTiering() {
+    UUID lost = topic(2, 2, 1);
+    UUID stillTiered = tiered(1);
+    UUID disabled = tiered(1);
+    UUID enabledAgain = tiered(1);
+    UUID copied = topic(1, 2, 1);
+    change(new RemoteRecord.Disable(disabled), new RemoteRecord.Disable(enabledAgain));
+    List.of(stillTiered, disabled, enabledAgain, new UUID(9, 9)).forEach(topic -> storeManifest(topic, 0, "", 2));
+    storeManifest(enabledAgain, 0, "", 50);
+    storeManifest(lost, 1, "", 40);
+    storeManifest(copied, 0, "copy/", 40);
+    UploadedTopics check = new UploadedTopics(bucket);
+    assertThat(check.uploadedTopics(MetadataLog.CLUSTER, image)).isEqualTo(Map.of(lost, 40L, enabledAgain, 50L));
+    try (var _ = bucket.fail(Reason.UNAVAILABLE, _ -> true)) {
+      assertThat(check.uploadedTopics(MetadataLog.CLUSTER, image)).isNull();
+    }
+  }
+
+  private void storeManifest(UUID topic, int partition, String subdirectory, long generation) {
+    String directory = ObjectKeys.directory(MetadataLog.CLUSTER, new TopicIdPartition(topic, partition));
+    bucket.store(ObjectKeys.manifest(directory + subdirectory, 0, 0, generation, 0), new byte[1]);
   }
 
   @Test

@@ -11,6 +11,7 @@ public final class QuorumRecovery {
   private static final String EPOCH = "quorum.recovery.epoch";
   private static final String IN_PROGRESS = "quorum.recovery.in.progress";
   private static final ConfigResource LOSSY = new ConfigResource(ConfigResource.Type.CLUSTER, "lossy brokers");
+  private static final ConfigResource BUCKET_CHECK = new ConfigResource(ConfigResource.Type.CLUSTER, "bucket check");
 
   private QuorumRecovery() {
   }
@@ -41,6 +42,20 @@ public final class QuorumRecovery {
 
   public static MetadataRecord recordOfFinish() {
     return new ConfigRecord(ConfigResource.CLUSTER, IN_PROGRESS, null);
+  }
+
+  /** Returns whether no broker has searched the bucket for lost tiering yet, in a recovery that is in progress. */
+  public static boolean awaitsBucketCheck(MetadataImage image) {
+    return inProgress(image) && !Long.toString(epoch(image)).equals(image.configs(BUCKET_CHECK).get(EPOCH));
+  }
+
+  public static MetadataRecord recordOfBucketCheck(MetadataImage image) {
+    return new ConfigRecord(BUCKET_CHECK, EPOCH, Long.toString(epoch(image)));
+  }
+
+  /** Returns whether a topic is not tiered, but a lost change of one setting may have enabled tiering. */
+  public static boolean mayHaveLostTiering(MetadataImage image, TopicImage topic) {
+    return image.remote().topic(topic.id()) == null && !image.isInternal(topic) && !image.settings(topic).compacts();
   }
 
   /** Returns whether the broker's logs may lack acknowledged records because of a restart during the recovery. */

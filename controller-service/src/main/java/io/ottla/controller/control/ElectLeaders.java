@@ -90,10 +90,15 @@ final class ElectLeaders {
   private void electOne(TopicImage each, int number, PartitionState state) {
     if (type == ElectLeadersRequest.Type.PREFERRED) {
       electPreferred(each, number, state);
-    } else if (state.awaitsReports()) {
-      electFromReports(each, number, state);
     } else if (!state.hasLeader()) {
-      electUnclean(each, number, state);
+      Optional<String> unchecked = LostTiering.obstacle(image, each);
+      if (unchecked.isPresent()) {
+        fail(each, number, ErrorCode.LEADER_NOT_AVAILABLE, unchecked.get());
+      } else if (state.awaitsReports()) {
+        electFromReports(each, number, state);
+      } else {
+        electUnclean(each, number, state);
+      }
     }
   }
 

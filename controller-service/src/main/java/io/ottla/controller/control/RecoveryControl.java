@@ -57,8 +57,11 @@ final class RecoveryControl {
       BoundedEntry entry = new BoundedEntry(maxEntryRecords);
       LogAdoption.addBrokers(image, broker, knownBrokers(request), entry);
       LogAdoption.next(image, broker, usableLogs(request), entry);
-      if (!entry.records().isEmpty()) {
-        return new Decision<>(entry.records(), new Decision.Rejected<>(ErrorCode.BUSY,
+      List<MetadataRecord> step = entry.records().isEmpty()
+          ? LostTiering.next(image, request.uploadedTopics(), maxEntryRecords)
+          : entry.records();
+      if (!step.isEmpty()) {
+        return new Decision<>(step, new Decision.Rejected<>(ErrorCode.BUSY,
             "The controller is adding the broker's logs to the metadata. Retry the report."), image.index(),
             Cause.of(Cause.Kind.QUORUM_RECOVERY, request.brokerId()));
       }
@@ -168,6 +171,11 @@ final class RecoveryControl {
       return Decision.reject(ErrorCode.WOULD_LOSE_DATA, "The recovery cannot finish, because partitions of "
           + waiting.size() + " topics have no leader yet, such as those of '" + waiting.getFirst() + "'. To see the "
           + "reasons, run: ottla quorum status.", image.index());
+    }
+    Optional<String> unchecked =
+        image.topics().stream().flatMap(topic -> LostTiering.obstacle(image, topic).stream()).findFirst();
+    if (unchecked.isPresent()) {
+      return Decision.reject(ErrorCode.WOULD_LOSE_DATA, unchecked.get(), image.index());
     }
     List<MetadataRecord> records = new ArrayList<>(QuorumRecovery.recordsClearingLossyRestarts(image));
     if (QuorumRecovery.inProgress(image)) {

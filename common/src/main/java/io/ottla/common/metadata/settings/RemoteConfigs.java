@@ -50,9 +50,9 @@ public final class RemoteConfigs {
         ConfigKey.flag(DELETE_ON_DISABLE, DELETE_ON_DISABLE,
             "Whether `remote.storage.enable` may be disabled or reset, which deletes the remote records."),
         ConfigKey.flag(ACCEPT_LOSS, ACCEPT_LOSS,
-            "Whether a tiered partition accepts writes while it is unverified after a quorum recovery, which can lose "
-                + "uploaded records, and whether a new leader starts without its producer state if the bucket is "
-                + "unavailable. Each recovery resets this setting."),
+            "Whether writes, unclean elections and the end of a quorum recovery proceed before the topic is compared "
+                + "with the bucket, which can lose uploaded records, and whether a new leader starts without its "
+                + "producer state if the bucket is unavailable. Each recovery resets this setting."),
         ConfigKey.number(FLUSH_MS, "log.remote.flush.ms", 3_600_000, 1, MAX, "milliseconds",
             "How long a stable record may wait for its upload or copy. A restore loses about this much."),
         ConfigKey.number(LOCAL_RETENTION_BYTES, "log.local.retention.bytes", SAME_AS_RETENTION, SAME_AS_RETENTION, MAX,

@@ -1,17 +1,30 @@
 package io.ottla.common.wire.broker;
 
 import java.util.List;
+import java.util.Map;
 import java.util.UUID;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The request body of {@code POST /cluster/v1/brokers/logs}, with which a broker reports all its usable logs during a
  * quorum recovery, including those that the metadata does not assign to it. After BUSY, the broker retries.
  *
  * @param knownBrokers the ids of the brokers that this broker knew before the recovery, or has learned of since
+ * @param uploadedTopics the topics that have manifests in the bucket although the metadata does not tier them, each
+ *     with the generation of such a manifest; null unless the broker has checked the bucket
  */
 public record ReportLogsRequest(String clusterId, int brokerId, long brokerEpoch, List<Log> logs,
-    List<Integer> knownBrokers) {
+    List<Integer> knownBrokers, @Nullable Map<UUID, Long> uploadedTopics) {
   public static final String PATH = "/cluster/v1/brokers/logs";
+
+  public ReportLogsRequest(String clusterId, int brokerId, long brokerEpoch, List<Log> logs,
+      List<Integer> knownBrokers) {
+    this(clusterId, brokerId, brokerEpoch, logs, knownBrokers, null);
+  }
+
+  public ReportLogsRequest withUploadedTopics(@Nullable Map<UUID, Long> topics) {
+    return new ReportLogsRequest(clusterId, brokerId, brokerEpoch, logs, knownBrokers, topics);
+  }
 
   /**
    * The end of one log.
