@@ -1,5 +1,6 @@
 package io.ottla.cluster;
 
+import static io.ottla.cluster.kit.QuorumRecoveries.imageOf;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
@@ -12,13 +13,12 @@ import io.ottla.cluster.kit.InProcessCli;
 import io.ottla.cluster.kit.MetadataFiles;
 import io.ottla.cluster.kit.Node;
 import io.ottla.cluster.kit.Ottla;
+import io.ottla.cluster.kit.QuorumRecoveries;
 import io.ottla.cluster.kit.StoredRecord;
 import io.ottla.cluster.kit.TopicOutcome;
 import io.ottla.cluster.kit.Waiting;
 import io.ottla.cluster.kit.WriteOutcome;
-import io.ottla.common.metadata.json.ImageFile;
 import java.io.IOException;
-import java.io.InputStream;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -86,7 +86,7 @@ class QuorumRecoveryIT {
     createTopic("refunds", 2);
     createReader("refunds");
     destroy(List.of(cluster.node(1), cluster.node(2)));
-    awaitImage(cluster.node(102));
+    QuorumRecoveries.awaitImage(cluster, cluster.node(102), LIMIT);
     cluster.node(102).kill();
     Node forgotten = cluster.node(103);
     forgotten.mayEnd();
@@ -102,7 +102,7 @@ class QuorumRecoveryIT {
   private void loseAllControllersWhileTheImagesAreBehind() throws IOException {
     Map<Path, byte[]> images = new HashMap<>();
     for (Node broker : cluster.brokers()) {
-      awaitImage(broker);
+      QuorumRecoveries.awaitImage(cluster, broker, LIMIT);
       images.put(imageOf(broker), Files.readAllBytes(imageOf(broker)));
     }
     changeLeadersAndWrite();
@@ -141,8 +141,7 @@ class QuorumRecoveryIT {
   }
 
   private void recover(String from, Node controller) {
-    Ottla.run(List.of("quorum", "recover", "--from", from, "--to", metadataOf(controller).toString(), "--node-id",
-        Integer.toString(controller.id()), "--i-accept-loss"));
+    QuorumRecoveries.recover(from, controller);
     controller.start();
     cluster.awaitReady(controller);
   }
@@ -259,20 +258,5 @@ class QuorumRecoveryIT {
 
   private static Path metadataOf(Node controller) {
     return new MetadataFiles(controller).directory();
-  }
-
-  private static Path imageOf(Node broker) {
-    return broker.data().resolve("partitions").resolve(ImageFile.NAME);
-  }
-
-  private void awaitImage(Node broker) {
-    double applied = metric(broker, "ottla_metadata_applied_index", "");
-    Waiting.until(broker + " has stored its metadata", LIMIT, () -> {
-      try (InputStream in = Files.newInputStream(imageOf(broker))) {
-        return ImageFile.read(in).image().index() >= applied;
-      } catch (IOException e) {
-        return false;
-      }
-    });
   }
 }

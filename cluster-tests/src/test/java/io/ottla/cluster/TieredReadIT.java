@@ -1,16 +1,28 @@
 package io.ottla.cluster;
 
+import static java.util.Objects.requireNonNull;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.ottla.cluster.kit.BrokerApi;
+import io.ottla.cluster.kit.BrokerApi.KeyedValue;
 import io.ottla.cluster.kit.ClusterHarness;
 import io.ottla.cluster.kit.Http;
+import io.ottla.cluster.kit.InProcessCli;
 import io.ottla.cluster.kit.Node;
+import io.ottla.cluster.kit.QuorumRecoveries;
+import io.ottla.cluster.kit.StoredRecord;
 import io.ottla.cluster.kit.Waiting;
+import io.ottla.cluster.kit.WriteOutcome;
+import io.ottla.common.metadata.json.ImageFile;
 import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.Executor;
@@ -19,17 +31,21 @@ import java.util.regex.Pattern;
 import java.util.stream.LongStream;
 import java.util.stream.Stream;
 import org.apache.kafka.clients.admin.Admin;
+import org.apache.kafka.clients.admin.AlterConfigOp;
+import org.apache.kafka.clients.admin.ConfigEntry;
 import org.apache.kafka.clients.admin.NewTopic;
 import org.apache.kafka.clients.admin.OffsetSpec;
 import org.apache.kafka.clients.consumer.KafkaConsumer;
 import org.apache.kafka.clients.producer.KafkaProducer;
 import org.apache.kafka.clients.producer.ProducerRecord;
 import org.apache.kafka.common.TopicPartition;
+import org.apache.kafka.common.config.ConfigResource;
 import org.apache.kafka.common.serialization.StringDeserializer;
 import org.apache.kafka.common.serialization.StringSerializer;
 import org.assertj.core.api.SoftAssertions;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
 
 /**
  * Every kind of reader gets the records that have left the only replica's disk, through either broker. The readers
@@ -82,6 +98,104 @@ class TieredReadIT {
     }
   }
 
+  /**
+   * The recovery loses all uploads, and the enabling of tiering for two topics. Broker 101 loses its disk, so only the
+   * topic "intact" has a complete log.
+   */
+  @Test
+  void uploadedRecordsSurviveAQuorumRecoveryFromOlderMetadata(@TempDir Path files) throws IOException {
+    ClusterHarness lossy = ClusterHarness.of(1, 2).withKafka().withBucketLink("recovered");
+    boolean failed = true;
+    ClusterHarness.deleteTree(ClusterHarness.place("TieredReadIT-recovered"));
+    lossy.start(ClusterHarness.place("TieredReadIT-recovered"));
+    try {
+      Path copy = files.resolve(ImageFile.NAME);
+      Map<String, List<StoredRecord>> acknowledged = uploadAfterCopy(lossy, copy);
+      lossy.killTogether(lossy.nodes());
+      List.of(lossy.node(1), lossy.node(101)).forEach(Node::wipe);
+      QuorumRecoveries.recover(copy.toString(), lossy.node(1));
+      lossy.startAll(lossy.nodes());
+      lossy.awaitReady();
+
+      BrokerApi api = lossy.api(lossy.node(102));
+      Map<String, String> environment = new HashMap<>(lossy.environment());
+      environment.put("OTTLA_SERVER", api.base());
+      for (String topic : List.of("tiered", "lagging")) {
+        Waiting.until(topic + " has a leader", LIMIT, () -> InProcessCli
+            .run(ClusterHarness.projectRoot(), environment, "partitions", "elect", topic, "--unclean", "--yes")
+            .exitCode() == 0);
+      }
+      acknowledged.forEach((topic, records) -> {
+        long last = records.getLast().offset();
+        produce(api, topic, records);
+        assertThat(records.getLast().offset()).as(topic).isGreaterThan(last);
+        assertThat(api.readAll(topic, 1, LIMIT).get(0)).as(topic).containsSubsequence(records);
+      });
+      failed = false;
+    } finally {
+      lossy.stop(failed);
+    }
+  }
+
+  /** Returns the acknowledged records by topic. Broker 102 lacks the last records of the replicated topics. */
+  private static Map<String, List<StoredRecord>> uploadAfterCopy(ClusterHarness cluster, Path copy) throws IOException {
+    Map<String, String> plain =
+        Map.of("remote.flush.ms", "1000", "local.retention.ms", "1000", "min.insync.replicas", "1");
+    Map<String, List<StoredRecord>> acknowledged = new TreeMap<>();
+    BrokerApi api = cluster.api(cluster.node(101));
+    try (Admin admin = Admin.create(Map.of("bootstrap.servers", cluster.kafkaAddress(cluster.node(101))))) {
+      admin.createTopics(Stream.of("tiered", "lagging", "intact")
+          .map(name -> new NewTopic(name, Map.of(0, name.equals("intact") ? List.of(102) : List.of(101, 102)))
+              .configs(plain))
+          .toList()).all().toCompletionStage().toCompletableFuture().join();
+      enableTiering(admin, "tiered");
+      cluster.awaitEqualMetadata(LIMIT);
+      QuorumRecoveries.awaitImage(cluster, cluster.node(101), LIMIT);
+      Files.copy(QuorumRecoveries.imageOf(cluster.node(101)), copy);
+      List.of("lagging", "intact").forEach(topic -> enableTiering(admin, topic));
+
+      List.of("tiered", "lagging", "intact")
+          .forEach(topic -> produce(api, topic, acknowledged.computeIfAbsent(topic, _ -> new ArrayList<>())));
+      List.of("tiered", "lagging", "intact")
+          .forEach(topic -> awaitOffset(admin, topic, OffsetSpec.earliestLocal(), lastOffset(acknowledged, topic) + 1));
+      cluster.node(102).kill();
+      List.of("tiered", "lagging").forEach(topic -> produce(api, topic, requireNonNull(acknowledged.get(topic))));
+    }
+    // The first client could send its requests to the killed broker.
+    try (Admin admin = Admin.create(Map.of("bootstrap.servers", cluster.kafkaAddress(cluster.node(101))))) {
+      List.of("tiered", "lagging")
+          .forEach(topic -> awaitOffset(admin, topic, OffsetSpec.latestTiered(), lastOffset(acknowledged, topic)));
+    }
+    return acknowledged;
+  }
+
+  private static void enableTiering(Admin admin, String topic) {
+    admin.incrementalAlterConfigs(Map.of(new ConfigResource(ConfigResource.Type.TOPIC, topic),
+        List.of(new AlterConfigOp(new ConfigEntry("remote.storage.enable", "true"), AlterConfigOp.OpType.SET))))
+        .all().toCompletionStage().toCompletableFuture().join();
+  }
+
+  /** Adds a few acknowledged records to the list. */
+  private static void produce(BrokerApi api, String topic, List<StoredRecord> acknowledged) {
+    int wanted = acknowledged.size() + 3;
+    Waiting.until(topic + " acknowledges", LIMIT, () -> {
+      KeyedValue sent = KeyedValue.text("k", "v" + acknowledged.size());
+      if (api.produce(topic, List.of(sent), LIMIT).getFirst() instanceof WriteOutcome.Acknowledged(_, long offset)) {
+        acknowledged.add(new StoredRecord(0, offset, sent.key(), sent.value()));
+      }
+      return acknowledged.size() == wanted;
+    });
+  }
+
+  private static long lastOffset(Map<String, List<StoredRecord>> acknowledged, String topic) {
+    return requireNonNull(acknowledged.get(topic)).getLast().offset();
+  }
+
+  private static void awaitOffset(Admin admin, String topic, OffsetSpec spec, long offset) {
+    Waiting.until(spec.getClass().getSimpleName() + " of " + topic + " reaches " + offset, LIMIT,
+        () -> offset(admin, new TopicPartition(topic, 0), spec) >= offset);
+  }
+
   private static void writeAndTier(Admin admin, Map<String, Object> client) {
     admin.createTopics(List.of(new NewTopic("old", 1, (short) 1).configs(Map.of("remote.storage.enable", "true",
         "remote.flush.ms", "1000", "local.retention.ms", "1000", "min.insync.replicas", "1")),
@@ -97,8 +211,12 @@ class TieredReadIT {
   }
 
   private static long offset(Admin admin, OffsetSpec spec) {
+    return offset(admin, PARTITION, spec);
+  }
+
+  private static long offset(Admin admin, TopicPartition partition, OffsetSpec spec) {
     try {
-      return admin.listOffsets(Map.of(PARTITION, spec)).partitionResult(PARTITION).get().offset();
+      return admin.listOffsets(Map.of(partition, spec)).partitionResult(partition).get().offset();
     } catch (InterruptedException | ExecutionException e) {
       throw new AssertionError(e);
     }
