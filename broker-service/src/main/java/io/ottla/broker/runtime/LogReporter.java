@@ -48,7 +48,8 @@ public final class LogReporter {
   /** @param requested whether the controller has requested a report */
   public void onHeartbeat(boolean requested) {
     MetadataImage image = metadata.image();
-    boolean reportDue = requested || logs.mustReport(image);
+    // The controller's request can arrive before the recovered metadata, which the check of the bucket needs.
+    boolean reportDue = (requested && (bucket == null || QuorumRecovery.inProgress(image))) || logs.mustReport(image);
     boolean checkDue = heartbeatsUntilCheck.updateAndGet(left -> Math.max(0, left - 1)) == 0 && bucket != null
         && QuorumRecovery.awaitsBucketCheck(image);
     if ((reportDue || checkDue) && inFlight.compareAndSet(false, true)) {

@@ -173,6 +173,21 @@ class RecoveredLogsTest {
   }
 
   @Test
+  void theFirstReportWaitsForTheMetadataAndIncludesTheBucketCheck() throws Exception {
+    host.close();
+    host = new TestHost(root, 1);
+    List<ReportLogsRequest> sent = new ArrayList<>();
+    LogReporter reporter = new LogReporter(host.manager.metadata(), request -> {
+      sent.add(request);
+      return new ReportLogsResponse(recovered.end());
+    }, (_, _) -> Map.of(known, 7L), Runnable::run);
+    reporter.onHeartbeat(true);
+    publish();
+    reporter.onHeartbeat(true);
+    assertThat(sent).singleElement().extracting(ReportLogsRequest::uploadedTopics).isEqualTo(Map.of(known, 7L));
+  }
+
+  @Test
   void aFailedBucketCheckDelaysNoReportAndIsRetriedUntilTheMetadataHasItsResult() throws Exception {
     restart();
     List<ReportLogsRequest> sent = new ArrayList<>();
