@@ -236,6 +236,7 @@ class RemoteUploadsTest extends SteppedBrokers {
         assertThat(requireNonNull(requireNonNull(status.partitions().get(id)).failure()).message())
             .contains("producer state", "Injected failure", RemoteConfigs.ACCEPT_LOSS);
       }
+      clockMs.addAndGet(1_000);
       await(() -> replica(1, topic, 0).leads() && requireNonNull(status.partitions().get(id)).failure() == null);
     }
     assertThat(requireNonNull(replica(1, topic, 0).log().appender().duplicateOf(batch)).firstOffset()).isEqualTo(2);

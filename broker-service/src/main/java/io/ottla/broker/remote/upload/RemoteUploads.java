@@ -218,7 +218,7 @@ public final class RemoteUploads implements RemoteTask, AutoCloseable {
     private boolean again;
     /** Whether the status has an entry from this task. Guarded by the enclosing instance. */
     private boolean reported;
-    /** The monotonic time before which a check does not retry a failed adoption. */
+    /** The monotonic time before which a check does not retry a failed adoption or producer load. */
     private volatile long adoptionDueMs = Long.MIN_VALUE;
     private long adoptionBackoffMs;
     private @Nullable String lastProblem;
@@ -257,11 +257,20 @@ public final class RemoteUploads implements RemoteTask, AutoCloseable {
         if (!leads && !busy && !uploader.hasRemainingWork()) {
           return false;
         }
-        if (!busy && !(replica.awaitsAdoption() && cluster.monotonicMs() < adoptionDueMs)) {
+        if (!busy && !(waitsForBucket() && cluster.monotonicMs() < adoptionDueMs)) {
           schedule();
         }
         return true;
       }
+    }
+
+    private boolean waitsForBucket() {
+      return replica.awaitsAdoption() || (replica.awaitingProducers() != null && !isLossAccepted());
+    }
+
+    private boolean isLossAccepted() {
+      Tiering tiering = cluster.tiering(id);
+      return tiering != null && tiering.settings().lossAccepted();
     }
 
     synchronized void schedule() {
@@ -284,8 +293,7 @@ public final class RemoteUploads implements RemoteTask, AutoCloseable {
     private @Nullable Commit prepare() {
       try {
         if (replica.awaitingProducers() != null && !replica.dir().isHung()) {
-          Tiering tiering = cluster.tiering(id);
-          ProducerLoad.run(replica, context, tiering != null && tiering.settings().lossAccepted());
+          ProducerLoad.run(replica, context, isLossAccepted());
         }
         Commit commit = uploader.prepare();
         if (commit == null) {
@@ -340,7 +348,7 @@ public final class RemoteUploads implements RemoteTask, AutoCloseable {
 
     /** Logs only the first of consecutive failures. */
     private void report(@Nullable String problem) {
-      backOff(problem != null && replica.awaitsAdoption());
+      backOff(problem != null && waitsForBucket());
       if (problem == null) {
         context.status().succeeded(id);
       } else if (isElected(replica)) {
