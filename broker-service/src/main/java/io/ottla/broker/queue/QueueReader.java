@@ -102,6 +102,8 @@ final class QueueReader {
       // A leader of an earlier version returns transaction markers in the same form as compacted records.
       MetadataImage image = services.view().image();
       boolean countsGaps = image.level() >= MetadataLevel.RELEASE_0_3 || image.settings(topic).compacts();
+      // A read that returns records may have reached its limit before it has looked at every partition.
+      boolean exhausted = plan.admits() && result.lost() == null && found.values().stream().allMatch(List::isEmpty);
       store.change((state, now) -> {
         for (ReadPosition position : result.next()) {
           int number = verifier == null ? position.partition() : Copies.partitionOf(position.partition());
@@ -116,6 +118,8 @@ final class QueueReader {
           OttlaException failure = result.remoteFailures().get(position.partition());
           if (failure != null && Objects.equals(plan.offsets().get(number), next)) {
             round.progress |= cache.onUnreadable(plan, number, String.valueOf(failure.getMessage()), now);
+          } else if (exhausted && !result.unavailable().contains(position.partition())) {
+            state.unreadable().onEndOfLog(number, next);
           }
         }
         if (verifier == null) {

@@ -225,6 +225,15 @@ class TieredQueueTest {
   }
 
   @Test
+  void aReadThatFindsNoNewRecordsEndsTheErrorOfAFailedOne() {
+    fail(REMOTE_STORAGE_UNAVAILABLE, offset -> offset == 0);
+    assertThat(poll()).isCompletedExceptionally();
+    repair();
+    assertThat(poll()).isCompletedWithValue(new QueueCall.Received(List.of()));
+    assertThat(status().readError()).isNull();
+  }
+
+  @Test
   void anUnreadableRedrivenCopyHoldsBackNoOtherCopy() {
     reject(lease(6, "old"));
     queue.trim(SimTopics.WORK);

@@ -62,6 +62,14 @@ public final class UnreadableRecords {
     return !entries.isEmpty();
   }
 
+  /** Follows a successful read that has found no record at a partition's next offset. */
+  public void onEndOfLog(int number, long offset) {
+    Failure failure = failures.get(number);
+    if (failure != null && failure.offset == offset) {
+      failure.offset = -1;
+    }
+  }
+
   /** Suspends a record whose delay has ended if it would be read before the {@link ResumedRecords}. */
   void onDue(QueuePartition partition, Entry entry) {
     Failure failure = failures.get(partition.number());
