@@ -1,5 +1,6 @@
 package io.ottla.common.metadata;
 
+import io.ottla.common.id.TopicIdPartition;
 import io.ottla.common.metadata.MetadataRecord.ConfigRecord;
 import java.util.List;
 
@@ -46,16 +47,34 @@ public final class QuorumRecovery {
 
   /** Returns whether no broker has searched the bucket for lost tiering yet, in a recovery that is in progress. */
   public static boolean awaitsBucketCheck(MetadataImage image) {
-    return inProgress(image) && !Long.toString(epoch(image)).equals(image.configs(BUCKET_CHECK).get(EPOCH));
+    return inProgress(image) && !isMarked(image, EPOCH);
   }
 
   public static MetadataRecord recordOfBucketCheck(MetadataImage image) {
-    return new ConfigRecord(BUCKET_CHECK, EPOCH, Long.toString(epoch(image)));
+    return mark(image, EPOCH);
   }
 
-  /** Returns whether a topic is not tiered, but a lost change of one setting may have enabled tiering. */
+  /** Returns whether a topic is not tiered, but a lost change may have enabled tiering. */
   public static boolean mayHaveLostTiering(MetadataImage image, TopicImage topic) {
-    return image.remote().topic(topic.id()) == null && !image.isInternal(topic) && !image.settings(topic).compacts();
+    return image.remote().tiered(new TopicIdPartition(topic.id(), 0)) == null && !image.isInternal(topic);
+  }
+
+  /** Returns whether the check of the current recovery has found uploads that the topic's settings contradict. */
+  public static boolean hasConflictingUploads(MetadataImage image, TopicImage topic) {
+    return isMarked(image, topic.id().toString());
+  }
+
+  public static MetadataRecord recordOfConflictingUploads(MetadataImage image, TopicImage topic) {
+    return mark(image, topic.id().toString());
+  }
+
+  /** A mark holds the recovery epoch, so it has no effect on a later recovery. */
+  private static MetadataRecord mark(MetadataImage image, String key) {
+    return new ConfigRecord(BUCKET_CHECK, key, Long.toString(epoch(image)));
+  }
+
+  private static boolean isMarked(MetadataImage image, String key) {
+    return Long.toString(epoch(image)).equals(image.configs(BUCKET_CHECK).get(key));
   }
 
   /** Returns whether the broker's logs may lack acknowledged records because of a restart during the recovery. */

@@ -12,6 +12,7 @@ import io.ottla.common.metadata.remote.BucketIdentity;
 import io.ottla.common.metadata.remote.RemoteDeletion;
 import io.ottla.common.metadata.remote.RemoteTopic;
 import io.ottla.common.metadata.settings.RemoteConfigs;
+import io.ottla.common.metadata.settings.TopicConfigs;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -47,11 +48,17 @@ final class LostTiering {
       Long generation = uploaded.get(topic.id());
       RemoteDeletion deletion = image.remote().deletion(topic.id());
       if (generation == null || !QuorumRecovery.mayHaveLostTiering(image, topic)
+          || QuorumRecovery.hasConflictingUploads(image, topic)
           || (deletion != null && deletion.generation() >= generation)) {
         continue;
       }
       if (!records.isEmpty() && records.size() + RECORDS_PER_TOPIC >= maxRecords) {
         return records;
+      }
+      if (image.settings(topic).compacts()) {
+        // Only the operator may change the policy, because retention would then delete the topic's old records.
+        records.add(QuorumRecovery.recordOfConflictingUploads(image, topic));
+        continue;
       }
       records.add(new ConfigRecord(ConfigResource.topic(topic.name()), RemoteConfigs.STORAGE_ENABLE, "true"));
       // The initial generation 0 makes the logs unverified, so their leaders adopt the manifests.
@@ -61,10 +68,32 @@ final class LostTiering {
     return records;
   }
 
+  /**
+   * Returns the record that must follow the disabling of a copy if the bucket may have lost uploads of the topic. The
+   * recovery has raised the copy's generation above theirs, so its deletion would include them. Newer objects of the
+   * copy stay until the topic's next deletion.
+   */
+  static Optional<MetadataRecord> limitedDeletion(MetadataImage image, TopicImage topic, RemoteTopic disabled) {
+    if (disabled.kind() != RemoteTopic.Kind.COPY
+        || !(QuorumRecovery.awaitsBucketCheck(image) || QuorumRecovery.hasConflictingUploads(image, topic))) {
+      return Optional.empty();
+    }
+    return Optional.ofNullable(image.remote().without(topic.id()).deletion(topic.id()))
+        .map(whole -> new RemoteRecord.Deletion(topic.id(), disabled.initialGeneration(), whole.origins()));
+  }
+
   /** Returns why neither an unclean election in the topic nor the end of the recovery is safe yet, if that is so. */
   static Optional<String> obstacle(MetadataImage image, TopicImage topic) {
-    boolean unchecked = QuorumRecovery.awaitsBucketCheck(image) && QuorumRecovery.mayHaveLostTiering(image, topic)
-        && !image.settings(topic).remoteLossAccepted()
+    if (!QuorumRecovery.inProgress(image) || !QuorumRecovery.mayHaveLostTiering(image, topic)
+        || image.settings(topic).remoteLossAccepted()) {
+      return Optional.empty();
+    }
+    if (QuorumRecovery.hasConflictingUploads(image, topic)) {
+      return Optional.of("The bucket has tiered records of topic '" + topic.name() + "', but the recovered metadata "
+          + "does not tier it. Set " + TopicConfigs.CLEANUP_POLICY + "=delete and " + RemoteConfigs.STORAGE_ENABLE
+          + "=true for the topic, or set " + RemoteConfigs.ACCEPT_LOSS + "=true to continue without these records.");
+    }
+    boolean unchecked = QuorumRecovery.awaitsBucketCheck(image)
         && image.brokers().values().stream().anyMatch(broker -> !broker.fenced() && BucketIdentity.hasBucket(broker));
     return unchecked
         ? Optional.of("The recovery may have lost the enabling of tiered storage for topic '" + topic.name()

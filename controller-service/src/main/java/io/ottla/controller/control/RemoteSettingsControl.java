@@ -120,6 +120,7 @@ final class RemoteSettingsControl {
     if (current != null) {
       requireDisposable(topic.name(), current, after);
       records.add(new RemoteRecord.Disable(topic.id()));
+      LostTiering.limitedDeletion(image, topic, current).ifPresent(records::add);
     }
     if (kind != null) {
       requireCapacity(image, topic.name(), topic.partitions().size());

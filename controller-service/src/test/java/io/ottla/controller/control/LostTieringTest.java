@@ -94,13 +94,31 @@ class LostTieringTest {
   }
 
   @Test
-  void aDisabledACompactedAndAnUnknownTopicAreNotTiered() throws IOException {
-    UUID compacted = on.create("compacted", COMPACT);
+  void aCompactedTopicWithUploadsWaitsUntilTheOperatorRepeatsTheChange() throws IOException {
+    on.alter("t", COMPACT, RemoteCluster.COPIED);
+    recover("s3://bucket", 1);
+    report(1, Map.of(id, 40L));
+    assertThat(electUncleanly().failures()).singleElement().asString().contains("cleanup.policy=delete");
+    on.join(2, "s3://bucket");
+    report(2, Map.of(id, 40L));
+    assertThat(cluster.partition(id, 0).hasLeader()).isTrue();
+    assertThat(cluster.control.finishRecovery().error()).contains(ErrorCode.WOULD_LOSE_DATA);
+
+    on.alter("t", "cleanup.policy=delete", TIERED);
+    assertThat(on.remote(id).isVerified(0)).isFalse();
+    assertThat(on.image().remote().deletions()).as("the deletion of the copy spares the uploads")
+        .singleElement().matches(deletion -> deletion.generation() < 40);
+    on.assertSurvivesSnapshot();
+    assertThat(cluster.control.finishRecovery().error()).isEmpty();
+  }
+
+  @Test
+  void aDisabledAndAnUnknownTopicAreNotTiered() throws IOException {
     on.alter("t", TIERED);
     long generation = on.remote(id).generation();
     on.alter("t", RemoteConfigs.STORAGE_ENABLE + "=false", RemoteConfigs.DELETE_ON_DISABLE + "=true");
     recover("s3://bucket", 1, 2);
-    report(1, Map.of(id, generation, compacted, 40L, new UUID(9, 9), 40L));
+    report(1, Map.of(id, generation, new UUID(9, 9), 40L));
     assertThat(on.image().remote().topics()).isEmpty();
     assertThat(QuorumRecovery.awaitsBucketCheck(on.image())).isFalse();
   }

@@ -51,7 +51,8 @@ public final class UploadedTopics implements BucketCheck {
       return null;
     }
     found.keySet().forEach(id -> LOG.warn("event=lost_tiering_found topic={} effect=\"the controller enables tiered "
-        + "storage again; check the topic's retention settings\"", image.topic(id).orElseThrow().name()));
+        + "storage again, unless the topic is compacted; check the topic's settings\"",
+        image.topic(id).orElseThrow().name()));
     return found;
   }
 
