@@ -23,6 +23,7 @@ import io.ottla.broker.runtime.LogReporter;
 import io.ottla.broker.runtime.ReplicaManager;
 import io.ottla.broker.security.ForwardedAuthorizer;
 import io.ottla.common.config.NodeConfig;
+import io.ottla.common.metadata.MetadataDelta;
 import io.ottla.common.process.NodeThreads;
 import io.ottla.common.stream.StreamLoop;
 import io.ottla.common.stream.StreamServer;
@@ -110,15 +111,23 @@ final class BrokerServices {
   private MetadataListener listeners(ReplicaManager manager, HeartbeatLoop beat) {
     StreamOpener streams =
         new StreamOpener(node.config().nodeId(), session::brokerEpoch, peer -> node.peers().to(peer).open());
-    return delta -> {
-      boolean before = manager.metadata().isReconciled();
-      manager.metadata().recovered().knownBrokers().onDelta(delta);
-      manager.metadata().onDelta(delta);
-      coordinators.forEach(feature -> feature.listener().onDelta(delta));
-      streams.onDelta(delta);
-      metadataListeners.forEach(listener -> listener.onDelta(delta));
-      if (!before && manager.metadata().isReconciled()) {
-        beat.sendNow();
+    return new MetadataListener() {
+      @Override
+      public void onDelta(MetadataDelta delta) {
+        onEntries(delta, List.of(delta));
+      }
+
+      @Override
+      public void onEntries(MetadataDelta delta, List<MetadataDelta> entries) {
+        boolean before = manager.metadata().isReconciled();
+        manager.metadata().recovered().knownBrokers().onDelta(delta);
+        manager.metadata().onDelta(delta);
+        coordinators.forEach(feature -> feature.listener().onDelta(delta));
+        streams.onDelta(delta);
+        metadataListeners.forEach(listener -> listener.onEntries(delta, entries));
+        if (!before && manager.metadata().isReconciled()) {
+          beat.sendNow();
+        }
       }
     };
   }

@@ -8,6 +8,7 @@ import io.ottla.common.metadata.MetadataReplayException;
 import io.ottla.common.metadata.json.ImageSnapshot;
 import io.ottla.common.metadata.json.MetadataJson;
 import java.io.IOException;
+import java.util.List;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
@@ -20,8 +21,8 @@ import org.slf4j.LoggerFactory;
  * Replicates the committed metadata log by long-polling any controller on a dedicated platform thread. It starts at the
  * first entry, or loads a snapshot if the entries it needs have been deleted.
  *
- * <p>Each entry or snapshot is applied atomically: the replicas process the change first, and then the image used for
- * routing is published. The applied index never decreases.
+ * <p>Each {@link EntryBatch} or snapshot is applied atomically: the replicas process the change first, and then the
+ * image used for routing is published. The applied index never decreases.
  */
 public final class MetadataFollower implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(MetadataFollower.class);
@@ -109,7 +110,7 @@ public final class MetadataFollower implements AutoCloseable {
         LOG.info("event=snapshot_required appliedIndex={} logStartIndex={}", applied, page.logStartIndex());
         problem = loadSnapshot();
       } else if (problem == null) {
-        page.entries().forEach(this::apply);
+        apply(page.entries());
       }
       if (problem == null) {
         problemLogged = false;
@@ -160,11 +161,12 @@ public final class MetadataFollower implements AutoCloseable {
         : "the controller belongs to cluster " + theirs + ", but this broker to " + own;
   }
 
-  private void apply(MetadataPage.Entry entry) {
-    MetadataDelta delta = MetadataDelta.of(catalog.image(), entry.index(), entry.term(),
-        MetadataJson.decode(entry.records()));
-    listener.onDelta(delta);
-    catalog.publish(delta.image());
+  private void apply(List<MetadataPage.Entry> entries) {
+    EntryBatch batch = new EntryBatch(catalog, listener);
+    for (MetadataPage.Entry entry : entries) {
+      batch.add(entry.index(), entry.term(), MetadataJson.decode(entry.records()));
+    }
+    batch.apply();
   }
 
   /** Loads the current controller's latest snapshot. Returns null on success, or else why it is unusable. */

@@ -52,6 +52,61 @@ class MetadataFollowerTest {
     checkCaughtUp();
   }
 
+  private MetadataFollower caughtUpFollower() throws InterruptedException {
+    MetadataFollower follower = follower(new Controller(log));
+    follower.round();
+    deltas.clear();
+    return follower;
+  }
+
+  @Test
+  void consecutiveCreationsAndDeletionsAreOneDelta() throws Exception {
+    UUID old = log.create("a", 1, 1);
+    MetadataFollower follower = caughtUpFollower();
+    log.delete("a");
+    UUID recreated = log.create("a", 2, 1);
+    log.create("brief", 1, 1);
+    log.delete("brief");
+    UUID other = log.create("b", 3, 1);
+    follower.round();
+
+    checkCaughtUp();
+    assertThat(deltas).hasSize(1);
+    assertThat(deltas.getFirst().deletedTopics()).containsOnlyKeys(old);
+    assertThat(deltas.getFirst().createdTopics()).containsOnlyKeys(recreated, other);
+    assertThat(deltas.getFirst().changedPartitions()).hasSize(5);
+  }
+
+  @Test
+  void aLeaderChangeIsNeverCombinedWithOtherEntries() throws Exception {
+    MetadataFollower follower = caughtUpFollower();
+    long start = log.end();
+    UUID topic = log.create("a", 1, 1, 2);
+    log.create("b", 1, 1, 2);
+    log.change(topic, 0, List.of(1, 2), 2);
+    log.change(topic, 0, List.of(1, 2), 1);
+    log.create("c", 1, 1, 2);
+    follower.round();
+
+    checkCaughtUp();
+    assertThat(deltas).extracting(delta -> delta.image().index() - start).containsExactly(2L, 3L, 4L, 5L);
+  }
+
+  @Test
+  void aCombinedDeltaHasABoundedNumberOfPartitions() throws Exception {
+    MetadataFollower follower = caughtUpFollower();
+    int half = EntryBatch.MAX_PARTITIONS / 2;
+    List.of("a", "b", "c").forEach(name -> log.create(name, half, 1));
+    log.create("large", 3 * half, 1);
+    log.delete("a");
+    log.delete("large");
+    follower.round();
+
+    checkCaughtUp();
+    assertThat(deltas).extracting(delta -> delta.changedPartitions().size()).containsExactly(2 * half, half, 3 * half,
+        0, 0);
+  }
+
   /** M35, F17: one delta with the effect of all entries that are gone, deletions included. */
   @Test
   void whatASnapshotSkipsIsOneDelta() throws Exception {

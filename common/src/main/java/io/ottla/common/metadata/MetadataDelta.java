@@ -10,7 +10,7 @@ import java.util.TreeMap;
 import java.util.UUID;
 
 /**
- * A new metadata image and its changes from the previous image. A delta covers either one log entry or all the entries
+ * A new metadata image and its changes from the previous image. A delta covers one log entry or several, such as those
  * that a snapshot skips. The active controller, standby controllers and brokers all apply entries through this class,
  * and no other code derives epochs. An entry is atomic: if it cannot be applied completely, nothing changes.
  *

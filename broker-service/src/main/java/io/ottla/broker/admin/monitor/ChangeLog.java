@@ -29,6 +29,11 @@ public final class ChangeLog implements MetadataListener {
   }
 
   @Override
+  public void onEntries(MetadataDelta combined, List<MetadataDelta> entries) {
+    entries.forEach(this::onDelta);
+  }
+
+  @Override
   public void onDelta(MetadataDelta delta) {
     long index = delta.image().index();
     boolean snapshot = index != delta.before().index() + 1;

@@ -68,6 +68,15 @@ class ChangeLogTest {
   }
 
   @Test
+  void entriesThatAreAppliedTogetherKeepTheirOwnEvents() {
+    MetadataDelta created = MetadataDelta.of(image, 3, 1, creation(TOPIC, "t", 1));
+    MetadataDelta deleted = MetadataDelta.of(created.image(), 4, 1, List.of(new MetadataRecord.RemoveTopic(TOPIC)));
+    changes.onEntries(MetadataDelta.between(image, deleted.image()), List.of(created, deleted));
+    assertThat(changes.between(2, 4)).extracting(change -> change.events().getFirst())
+        .containsExactly(new TopicChanged("t", false), new TopicChanged("t", true));
+  }
+
+  @Test
   void aReaderGetsNoEntryBeyondTheIndexThatItRequests() {
     assertThat(changes.between(0, 1)).extracting(Change::index).containsExactly(1L);
     assertThat(changes.between(2, 2)).isEmpty();
