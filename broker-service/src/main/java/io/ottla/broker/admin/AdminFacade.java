@@ -27,6 +27,15 @@ public final class AdminFacade {
     return new AuthorizedAdmin(gateways.admin(List.of(context.caller())), view, access, context);
   }
 
+  /** The operations of a request with many items, and the batch that collects their changes. */
+  public record Bulk(AuthorizedAdmin cluster, AdminBatch batch) {}
+
+  /** Like {@link #forClient}, but a change is visible on all brokers only after {@link AdminBatch#awaitApplied}. */
+  public Bulk forBulkRequest(RequestContext context) {
+    AdminBatch batch = new AdminBatch(gateways.admin(List.of(context.caller())), view);
+    return new Bulk(new AuthorizedAdmin(batch::administer, view, access, context), batch);
+  }
+
   /** Creates an unknown topic, or returns false if the topic is not created on first use. */
   public boolean autoCreate(RequestContext context, String topic) {
     boolean applies = autoTopicCreation.appliesTo(view.image(), topic);

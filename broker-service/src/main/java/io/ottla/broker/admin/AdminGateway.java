@@ -12,4 +12,13 @@ public interface AdminGateway {
    * @throws io.ottla.common.error.OttlaException with the controller's code, or INDETERMINATE if the response was lost
    */
   <R extends AdminResponse> R administer(AdminRequest<R> request);
+
+  /** Like {@link #administer}, but may return before the brokers have applied the change; see {@link AdminBatch}. */
+  default <R extends AdminResponse> R commit(AdminRequest<R> request) {
+    return administer(request);
+  }
+
+  /** Blocks until every unfenced broker has applied the changes that {@link #commit} has made up to this index. */
+  default void awaitApplied(long metadataIndex) {
+  }
 }

@@ -47,7 +47,8 @@ import org.jspecify.annotations.Nullable;
  * idempotent: the controllers recognize a retry, so the client does not notice their failover. Blocks; thread-safe.
  */
 public final class ControllerAdminGateway implements AdminGateway {
-  private static final Duration CATCH_UP_WAIT = Duration.ofMillis(500);
+  /** Long enough for this broker to apply a batch of deletions, during which its metadata index does not advance. */
+  private static final Duration CATCH_UP_WAIT = Duration.ofSeconds(3);
   private static final int MAX_IDS = 20;
 
   private final ControllerCalls controllers;
@@ -70,9 +71,23 @@ public final class ControllerAdminGateway implements AdminGateway {
   }
 
   @Override
-  @SuppressWarnings("unchecked") // each case returns the type that its request declares
   public <R extends AdminResponse> R administer(AdminRequest<R> request) {
-    R response = (R) switch (request) {
+    R response = commit(request);
+    if (response.metadataIndex() > 0) {
+      awaitApplied(response.metadataIndex());
+    }
+    return response;
+  }
+
+  @Override
+  public void awaitApplied(long metadataIndex) {
+    applied.await(metadataIndex);
+  }
+
+  @Override
+  @SuppressWarnings("unchecked") // each case returns the type that its request declares
+  public <R extends AdminResponse> R commit(AdminRequest<R> request) {
+    return (R) switch (request) {
       case CreateTopicRequest create when !create.validateOnly() -> create(create);
       case CreatePartitionsRequest create -> createPartitions(create);
       case ElectLeadersRequest elect -> electAll(elect);
@@ -86,10 +101,6 @@ public final class ControllerAdminGateway implements AdminGateway {
         controllers.administer(request, clients);
       // @formatter:on
     };
-    if (response.metadataIndex() > 0) {
-      applied.await(response.metadataIndex());
-    }
-    return response;
   }
 
   /** Creates a topic. Retries with a new id if the controller has seen a topic deletion that this broker has not. */

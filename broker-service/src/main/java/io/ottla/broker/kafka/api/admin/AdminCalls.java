@@ -59,9 +59,31 @@ public final class AdminCalls {
   /** Creates an API whose handler can fail the whole request by throwing an {@link OttlaException}. */
   <R extends AbstractRequest> KafkaApi api(ApiKeys key, int minVersion, int maxVersion, Class<R> type,
       Handler<R> handler) {
+    return blocking(key, minVersion, maxVersion, type, (call, request) -> handler.handle(call, cluster(call), request));
+  }
+
+  /**
+   * Like {@link #api}, but the items of a request share their waits for the brokers. The handler may therefore not see
+   * its own changes in the metadata. The response is sent after all brokers have applied them.
+   */
+  <R extends AbstractRequest> KafkaApi bulkApi(ApiKeys key, int minVersion, int maxVersion, Class<R> type,
+      Handler<R> handler) {
+    return blocking(key, minVersion, maxVersion, type, (call, request) -> {
+      AdminFacade.Bulk bulk = adminFacade.forBulkRequest(call.context());
+      bulk.cluster().requireCurrent();
+      AbstractResponse response = handler.handle(call, bulk.cluster(), request);
+      return !bulk.batch().isPending() ? response : one(call.context().caller(), () -> {
+        bulk.batch().awaitApplied();
+        return response;
+      });
+    });
+  }
+
+  private static <R extends AbstractRequest> KafkaApi blocking(ApiKeys key, int minVersion, int maxVersion,
+      Class<R> type, BiFunction<KafkaCall, R, AbstractResponse> handler) {
     return KafkaApi.blocking(key, minVersion, maxVersion, type, (call, request) -> {
       try {
-        return handler.handle(call, cluster(call), request);
+        return handler.apply(call, request);
       } catch (OttlaException e) {
         // Some error responses repeat the message for each item, so its size would multiply with the request's.
         boolean small = call.context().transport().requestBytes() <= MAX_REQUEST_BYTES_FOR_MESSAGE;

@@ -65,8 +65,8 @@ public final class ConfigApis implements KafkaApi.Family {
   @Override
   public List<KafkaApi> apis() {
     return List.of(calls.api(ApiKeys.DESCRIBE_CONFIGS, 1, 4, DescribeConfigsRequest.class, this::describe),
-        calls.api(ApiKeys.ALTER_CONFIGS, 0, 2, AlterConfigsRequest.class, this::replace),
-        calls.api(ApiKeys.INCREMENTAL_ALTER_CONFIGS, 0, 1, IncrementalAlterConfigsRequest.class, this::alter));
+        calls.bulkApi(ApiKeys.ALTER_CONFIGS, 0, 2, AlterConfigsRequest.class, this::replace),
+        calls.bulkApi(ApiKeys.INCREMENTAL_ALTER_CONFIGS, 0, 1, IncrementalAlterConfigsRequest.class, this::alter));
   }
 
   private DescribeConfigsResponse describe(KafkaCall call, AuthorizedAdmin cluster,

@@ -46,7 +46,7 @@ public final class QuotaApis implements KafkaApi.Family {
   public List<KafkaApi> apis() {
     return List.of(
         calls.api(ApiKeys.DESCRIBE_CLIENT_QUOTAS, 0, 1, DescribeClientQuotasRequest.class, QuotaApis::describe),
-        calls.api(ApiKeys.ALTER_CLIENT_QUOTAS, 0, 1, AlterClientQuotasRequest.class, this::alter));
+        calls.bulkApi(ApiKeys.ALTER_CLIENT_QUOTAS, 0, 1, AlterClientQuotasRequest.class, this::alter));
   }
 
   private static DescribeClientQuotasResponse describe(KafkaCall call, AuthorizedAdmin cluster,

@@ -52,9 +52,9 @@ public final class TopicApis implements KafkaApi.Family {
 
   @Override
   public List<KafkaApi> apis() {
-    return List.of(calls.api(ApiKeys.CREATE_TOPICS, 2, 7, CreateTopicsRequest.class, this::createTopics),
-        calls.api(ApiKeys.DELETE_TOPICS, 1, 6, DeleteTopicsRequest.class, this::deleteTopics),
-        calls.api(ApiKeys.CREATE_PARTITIONS, 0, 3, CreatePartitionsRequest.class, this::createPartitions));
+    return List.of(calls.bulkApi(ApiKeys.CREATE_TOPICS, 2, 7, CreateTopicsRequest.class, this::createTopics),
+        calls.bulkApi(ApiKeys.DELETE_TOPICS, 1, 6, DeleteTopicsRequest.class, this::deleteTopics),
+        calls.bulkApi(ApiKeys.CREATE_PARTITIONS, 0, 3, CreatePartitionsRequest.class, this::createPartitions));
   }
 
   private CreateTopicsResponse createTopics(KafkaCall call, AuthorizedAdmin cluster, CreateTopicsRequest request) {

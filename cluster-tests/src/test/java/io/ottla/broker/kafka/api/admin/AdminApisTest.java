@@ -162,6 +162,29 @@ class AdminApisTest {
   }
 
   @Test
+  void theTopicsOfARequestShareOneWaitForTheBrokers() {
+    cluster.asAliceWith(AclOperation.CREATE, ResourceType.TOPIC, "a");
+    cluster.asAliceWith(AclOperation.CREATE, ResourceType.TOPIC, "b");
+    cluster.asAliceWith(AclOperation.CREATE, ResourceType.TOPIC, "orders");
+    assertThat(cluster.send(Requests.createTopics("a", "denied", "orders", "b"), CreateTopicsResponseData.class)
+        .topics()).extracting(topic -> Errors.forCode(topic.errorCode()))
+        .containsExactly(Errors.NONE, Errors.TOPIC_AUTHORIZATION_FAILED, Errors.TOPIC_ALREADY_EXISTS, Errors.NONE);
+    assertThat(cluster.barriers).containsExactly(cluster.image().index());
+  }
+
+  @Test
+  void eachBulkApiWaitsForTheBrokersBeforeItResponds() {
+    for (ApiKeys key : List.of(ApiKeys.CREATE_TOPICS, ApiKeys.DELETE_TOPICS, ApiKeys.CREATE_PARTITIONS,
+        ApiKeys.ALTER_CONFIGS, ApiKeys.INCREMENTAL_ALTER_CONFIGS, ApiKeys.ALTER_CLIENT_QUOTAS)) {
+      cluster = new AdminFixture();
+      ApiMessage request = key != ApiKeys.DELETE_TOPICS ? sample(key)
+          : Requests.deleteTopic(AdminCalls.toKafka(cluster.image().topic("orders").orElseThrow().id()));
+      assertThat(errors(request)).as(key.name).isEmpty();
+      assertThat(cluster.barriers).as(key.name).containsExactly(cluster.image().index());
+    }
+  }
+
+  @Test
   void anUnknownOutcomeIsReportedAsATimeout() {
     cluster.outage = ErrorCode.INDETERMINATE;
     for (ApiKeys key : List.of(ApiKeys.CREATE_TOPICS, ApiKeys.ALTER_CONFIGS, ApiKeys.CREATE_ACLS,

@@ -87,6 +87,8 @@ final class AdminFixture implements BrokerView, AdminGateway {
 
   /** The requests that have reached the controller. */
   final List<AdminRequest<?>> requests = new CopyOnWriteArrayList<>();
+  /** The metadata indexes for which bulk requests have waited. */
+  final List<Long> barriers = new CopyOnWriteArrayList<>();
   final AtomicInteger catchUps = new AtomicInteger();
   final CompletableFuture<Void> disconnected = new CompletableFuture<>();
   final Access access;
@@ -260,6 +262,11 @@ final class AdminFixture implements BrokerView, AdminGateway {
     } catch (IOException e) {
       throw new UncheckedIOException(e);
     }
+  }
+
+  @Override
+  public void awaitApplied(long metadataIndex) {
+    barriers.add(metadataIndex);
   }
 
   private <R extends AdminResponse> R decide(AdminRequest<R> request) {
