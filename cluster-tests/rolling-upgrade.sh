@@ -1,5 +1,5 @@
 #!/usr/bin/env bash
-# Usage: cluster-tests/rolling-upgrade.sh COMMIT [options of benchmarks/fault-run.sh]
+# Usage: cluster-tests/rolling-upgrade.sh COMMIT [options of cluster-tests/fault-run.sh]
 # Builds an earlier commit and starts a cluster from it. While all workloads of the fault run are active, the test
 # replaces one node at a time with this checkout's build, and then raises the feature level. For a commit that lacks
 # some features, select the workloads, for example with --workloads HTTP,HTTP_GROUP.
@@ -23,4 +23,4 @@ if [ ! -f "$build/built" ]; then
   (cd "$build" && mvn -B -q -Dmaven.test.skip=true package -pl controller-service,broker-service,standalone -am)
   touch "$build/built"
 fi
-benchmarks/fault-run.sh --mode ROLLING --upgrade-from "$PWD/$build" "$@"
+cluster-tests/fault-run.sh --mode ROLLING --upgrade-from "$PWD/$build" "$@"

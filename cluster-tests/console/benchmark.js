@@ -1,4 +1,4 @@
-// Measures the console in headless Chromium, and prints the results as Markdown. benchmarks/console.sh runs it.
+// Measures the console in headless Chromium, and prints the results as Markdown. cluster-tests/console.sh runs it.
 import { cpus, totalmem } from 'node:os';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { parseArgs } from 'node:util';

@@ -15,7 +15,7 @@ import picocli.CommandLine;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 
-/** The options of a fault run, as {@code benchmarks/fault-run.sh} and {@code -Dottla.faults} take them. */
+/** The options of a fault run, as {@code cluster-tests/fault-run.sh} and {@code -Dottla.faults} take them. */
 @Command(name = "fault-run.sh")
 public final class RunOptions {
   enum Mode {

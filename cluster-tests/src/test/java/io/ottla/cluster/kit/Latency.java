@@ -3,8 +3,8 @@ package io.ottla.cluster.kit;
 import java.time.Duration;
 
 /**
- * Reports latencies to {@code benchmarks/latency.sh}, which compares them with their targets. Tests assert no latency,
- * because they must pass on a busy machine.
+ * Reports latencies to {@code cluster-tests/latency.sh}, which compares them with their targets. Tests assert no
+ * latency, because they must pass on a busy machine.
  */
 public final class Latency {
   /** Whether the script runs the test, which then uses more rounds and the settings that the targets apply to. */

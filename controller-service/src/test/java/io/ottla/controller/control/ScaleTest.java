@@ -79,7 +79,7 @@ class ScaleTest {
     checkTheLog();
     double small = cpuMillisPerIsrChange(10);
 
-    System.out.println("[latency] isr-change-cpu " + large); // for benchmarks/latency.sh
+    System.out.println("[latency] isr-change-cpu " + large); // for cluster-tests/latency.sh
     assertThat(large).as("CPU milliseconds per ISR change").isLessThan(20 * small);
   }
 

@@ -1,8 +1,8 @@
 #!/usr/bin/env bash
 # Measures latencies under faults, and compares them with their targets. It runs the tests that inject these faults,
 # and fails if a test fails or a target is missed. Run it on an idle machine.
-#   benchmarks/latency.sh [TEST...]   the default is every test in the table below
-# The targets are described in docs/reference/performance.md#latency-targets.
+#   cluster-tests/latency.sh [TEST...]   the default is every test in the table below
+# The targets are described in CONTRIBUTING.md, under "Latency targets".
 set -euo pipefail
 . "$(dirname "${BASH_SOURCE[0]}")/common.sh"
 

@@ -2,7 +2,7 @@
 # Generates Java, Python and TypeScript clients from the OpenAPI description and checks that they compile. Each client
 # then creates a topic, produces a record and consumes it. If the tools for a language are missing, the script skips
 # that language and reports it at the end.
-#   benchmarks/clients.sh [options of `ottla up`]
+#   cluster-tests/clients.sh [options of `ottla up`]
 #   OTTLA_URL=http://host:8082   use a running broker instead of starting a cluster; the topics java, python and
 #                                typescript must not exist
 #   GENERATOR_VERSION=7.27.0     the OpenAPI Generator version; Maven downloads each version once
@@ -11,7 +11,7 @@ set -euo pipefail
 
 version=${GENERATOR_VERSION:-7.27.0}
 generator=$root/.ottla/openapi-generator-$version.jar
-programs=$root/benchmarks/clients
+programs=$root/cluster-tests/clients
 work=$root/.ottla/clients
 passed=() skipped=()
 

@@ -1,10 +1,10 @@
 #!/usr/bin/env bash
 # The fault run. It starts three controllers and three brokers with ACLs, injects every fault while all workloads are
 # active, and then checks what the clients have observed.
-#   benchmarks/fault-run.sh --seed 7 --minutes 10 [--faults KILL,STOP,CUT] [--combined]
-#   benchmarks/fault-run.sh --workloads QUEUE --workers 20 --load 10   concentrate the load on one feature
-#   benchmarks/fault-run.sh --mode ROLLING --rounds 2   restart the nodes one at a time; no request may fail
-#   benchmarks/fault-run.sh --small-disks               give each node a small file system that fills up; requires root
+#   cluster-tests/fault-run.sh --seed 7 --minutes 10 [--faults KILL,STOP,CUT] [--combined]
+#   cluster-tests/fault-run.sh --workloads QUEUE --workers 20 --load 10   concentrate the load on one feature
+#   cluster-tests/fault-run.sh --mode ROLLING --rounds 2   restart the nodes one at a time; no request may fail
+#   cluster-tests/fault-run.sh --small-disks            give each node a small file system that fills up; requires root
 #   OTTLA_BENCH_KEEP=1   keep the data, logs and history after a successful run too
 # The test is FaultInjectionIT in cluster-tests, and RunOptions lists all options.
 set -euo pipefail
