@@ -72,7 +72,6 @@
     <!-- cluster-tests/console/package.json must name the same versions, for the type check. -->
     <lit.version>3.3.3</lit.version>
     <uplot.version>1.6.30</uplot.version>
-    <jmh.version>1.37</jmh.version>
     <!-- kafka-clients uses the same libraries. They decode the batches of clients, so keep them newer than Kafka's. -->
     <zstd.version>1.5.7-28</zstd.version>
     <lz4.version>1.14.1</lz4.version>
@@ -184,8 +183,6 @@
       <dependency><groupId>info.picocli</groupId><artifactId>picocli</artifactId><version>${picocli.version}</version></dependency>
       <dependency><groupId>de.siegmar</groupId><artifactId>fastcsv</artifactId><version>${fastcsv.version}</version></dependency>
       <dependency><groupId>org.hdrhistogram</groupId><artifactId>HdrHistogram</artifactId><version>${hdrhistogram.version}</version></dependency>
-      <dependency><groupId>org.openjdk.jmh</groupId><artifactId>jmh-core</artifactId><version>${jmh.version}</version></dependency>
-      <dependency><groupId>org.openjdk.jmh</groupId><artifactId>jmh-generator-annprocess</artifactId><version>${jmh.version}</version></dependency>
       <dependency><groupId>com.github.luben</groupId><artifactId>zstd-jni</artifactId><version>${zstd.version}</version></dependency>
       <dependency><groupId>at.yawk.lz4</groupId><artifactId>lz4-java</artifactId><version>${lz4.version}</version></dependency>
       <dependency><groupId>org.xerial.snappy</groupId><artifactId>snappy-java</artifactId><version>${snappy.version}</version></dependency>

@@ -8,27 +8,18 @@
   </parent>
   <artifactId>benchmarks</artifactId>
   <name>Ottla :: benchmarks</name>
-  <description>Failover and large-cluster benchmarks, and JMH micro-benchmarks. They run on demand, never in CI.</description>
+  <description>The benchmark program, which benchmarks/run starts. Its workloads run on demand, never in CI.</description>
   <dependencies>
     <dependency><groupId>io.ottla</groupId><artifactId>common</artifactId></dependency>
     <dependency><groupId>io.ottla</groupId><artifactId>broker-service</artifactId></dependency>
     <dependency><groupId>io.ottla</groupId><artifactId>controller-service</artifactId></dependency>
     <dependency><groupId>io.ottla</groupId><artifactId>cli</artifactId></dependency>
     <dependency><groupId>info.picocli</groupId><artifactId>picocli</artifactId></dependency>
-    <dependency><groupId>org.openjdk.jmh</groupId><artifactId>jmh-core</artifactId></dependency>
+    <dependency><groupId>org.apache.kafka</groupId><artifactId>kafka-clients</artifactId></dependency>
   </dependencies>
 
   <build>
     <plugins>
-      <plugin>
-        <groupId>org.apache.maven.plugins</groupId>
-        <artifactId>maven-compiler-plugin</artifactId>
-        <configuration>
-          <annotationProcessorPaths combine.children="append">
-            <path><groupId>org.openjdk.jmh</groupId><artifactId>jmh-generator-annprocess</artifactId><version>${jmh.version}</version></path>
-          </annotationProcessorPaths>
-        </configuration>
-      </plugin>
       <plugin>
         <groupId>org.springframework.boot</groupId>
         <artifactId>spring-boot-maven-plugin</artifactId>

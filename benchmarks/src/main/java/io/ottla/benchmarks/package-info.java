@@ -1,4 +1,4 @@
-/** Benchmarks that run against a live cluster and measure, for example, failover times as clients observe them. */
+/** The benchmark program, which {@code benchmarks/run} starts. */
 @NullMarked
 package io.ottla.benchmarks;
 

@@ -1,7 +1,7 @@
 package io.ottla.benchmarks.gaps;
 
-import io.ottla.benchmarks.Api;
-import io.ottla.benchmarks.BenchmarkFailure;
+import io.ottla.benchmarks.cluster.BenchmarkFailure;
+import io.ottla.benchmarks.cluster.Wait;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.concurrent.TimeUnit;
@@ -9,34 +9,13 @@ import org.jspecify.annotations.Nullable;
 
 /** A closed-loop client that sends one request at a time on its own thread and times each acknowledgement. */
 public final class SequentialClient implements AutoCloseable {
-  /** Sends a request and classifies the response. If it throws an exception, the outcome is unknown. */
+  /** Sends one request. An {@link IOException} counts as a request that was not acknowledged. */
   public interface Call {
-    /** Sends the request with the given sequence number, which increases with every call. */
-    Result send(int number) throws IOException;
+    /** Returns whether the request was acknowledged. The number increases with every call. */
+    boolean send(int number) throws IOException;
   }
 
-  public enum Outcome {
-    /** The request took effect. */
-    ACKNOWLEDGED,
-    /** The request definitely had no effect and will have none. */
-    REFUSED,
-    /** The request may have taken effect, or may still do so. */
-    UNKNOWN
-  }
-
-  /**
-   * The classified response to a request.
-   *
-   * @param what the server's reason for not acknowledging the request, with names and numbers removed so that equal
-   *     reasons can be counted together
-   */
-  public record Result(Outcome meaning, String what) {
-    public static Result acknowledged() {
-      return new Result(Outcome.ACKNOWLEDGED, "");
-    }
-  }
-
-  private static final long REFUSED_PAUSE_MS = 5;
+  private static final long RETRY_PAUSE_MS = 5;
   private static final Duration STOP_TIMEOUT = Duration.ofSeconds(40);
 
   private final AckTimeline timeline = new AckTimeline();
@@ -57,23 +36,19 @@ public final class SequentialClient implements AutoCloseable {
 
   private void run(Call call) {
     for (int number = 0; !stopping; number++) {
-      Result result = result(call, number);
-      switch (result.meaning()) {
-        case ACKNOWLEDGED -> timeline.acknowledged(System.nanoTime());
-        case REFUSED -> {
-          timeline.refused(result.what());
-          Api.pause(REFUSED_PAUSE_MS);
-        }
-        case UNKNOWN -> timeline.unknown(result.what());
+      if (isAcknowledged(call, number)) {
+        timeline.acknowledged(System.nanoTime());
+      } else {
+        Wait.millis(RETRY_PAUSE_MS);
       }
     }
   }
 
-  private static Result result(Call call, int number) {
+  private static boolean isAcknowledged(Call call, int number) {
     try {
       return call.send(number);
     } catch (IOException e) {
-      return new Result(Outcome.UNKNOWN, e.getClass().getSimpleName());
+      return false;
     }
   }
 
@@ -91,11 +66,10 @@ public final class SequentialClient implements AutoCloseable {
         throw failed;
       }
       if (System.nanoTime() > deadline) {
-        throw new BenchmarkFailure(
-            "fewer than " + acknowledgements + " acknowledgements within " + limitSeconds + " s; "
-                + timeline.count() + " before, " + timeline.problems());
+        throw new BenchmarkFailure("The client " + thread.getName() + " received fewer than " + acknowledgements
+            + " acknowledgements within " + limitSeconds + " s.");
       }
-      Api.pause(1);
+      Wait.millis(5);
     }
   }
 

@@ -1,7 +1,7 @@
 package io.ottla.benchmarks.scale;
 
-import io.ottla.benchmarks.Api;
-import io.ottla.benchmarks.BenchmarkFailure;
+import io.ottla.benchmarks.cluster.BenchmarkFailure;
+import io.ottla.benchmarks.cluster.HttpConnection;
 import io.ottla.common.error.ErrorCode;
 import io.ottla.common.wire.ErrorReply;
 import io.ottla.common.wire.LeaderAddress;
@@ -22,7 +22,6 @@ final class Controllers {
   private static final int MAX_HINTS = 2;
 
   private final List<String> urls;
-  private final Api api = new Api();
   private volatile String active;
 
   sealed interface Reply<T> {
@@ -61,9 +60,9 @@ final class Controllers {
     for (String candidate : candidates) {
       String url = candidate;
       for (int hints = 0; hints <= MAX_HINTS; hints++) {
-        Api.Response response;
+        HttpConnection.Response response;
         try {
-          response = api.post(url + path, "application/json", body, limit);
+          response = HttpConnection.once("POST", url + path, body, limit);
         } catch (ConnectException e) {
           last = url + " is not accepting connections";
           break;
@@ -90,9 +89,9 @@ final class Controllers {
     return new Reply.Refused<>(ErrorCode.NOT_CONTROLLER, last);
   }
 
-  private static <T> Reply<T> done(Api.Response response, Class<T> type, String url) {
+  private static <T> Reply<T> done(HttpConnection.Response response, Class<T> type, String url) {
     try {
-      return new Reply.Done<>(WireJson.read(bytes(response), type), url);
+      return new Reply.Done<>(WireJson.read(response.body(), type), url);
     } catch (IOException e) {
       throw new BenchmarkFailure("the response is not a " + type.getSimpleName(), e);
     }
@@ -105,18 +104,14 @@ final class Controllers {
     };
   }
 
-  private static ErrorReply error(Api.Response response) {
+  private static ErrorReply error(HttpConnection.Response response) {
     if (response.status() == 404) {
       return new ErrorReply(ErrorCode.NOT_CONTROLLER, "still starting", null);
     }
     try {
-      return WireJson.read(bytes(response), ErrorReply.class);
+      return WireJson.read(response.body(), ErrorReply.class);
     } catch (IOException e) {
       return new ErrorReply(ErrorCode.INDETERMINATE, "HTTP " + response.status(), null);
     }
-  }
-
-  private static byte[] bytes(Api.Response response) {
-    return response.body().getBytes(StandardCharsets.UTF_8);
   }
 }

@@ -1,11 +1,10 @@
 package io.ottla.benchmarks.scale;
 
-import io.ottla.benchmarks.Api;
-import io.ottla.benchmarks.BenchmarkFailure;
+import io.ottla.benchmarks.cluster.BenchmarkFailure;
+import io.ottla.benchmarks.cluster.Wait;
 import io.ottla.benchmarks.scale.Controllers.Reply;
 import io.ottla.common.error.ErrorCode;
 import io.ottla.common.metadata.MetadataLevel;
-import io.ottla.common.wire.broker.DiskReport;
 import io.ottla.common.wire.broker.EndpointWire;
 import io.ottla.common.wire.broker.HeartbeatRequest;
 import io.ottla.common.wire.broker.HeartbeatResponse;
@@ -23,7 +22,6 @@ import java.util.List;
 import java.util.Set;
 import java.util.UUID;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.concurrent.atomic.AtomicLong;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -41,12 +39,9 @@ final class FakeBroker implements AutoCloseable {
   private final Controllers controllers;
   private final ServerSocket socket;
   private final Set<Socket> connections = ConcurrentHashMap.newKeySet();
-  private final AtomicLong missed = new AtomicLong();
   private String clusterId = "";
   private long epoch;
   private volatile boolean beating;
-  private volatile @Nullable DiskReport disk;
-  private final AtomicLong slowestNanos = new AtomicLong();
   private volatile long lastBeatNanos;
   private volatile @Nullable RuntimeException failure;
   private @Nullable Thread heart;
@@ -104,7 +99,7 @@ final class FakeBroker implements AutoCloseable {
         epoch = done.value().brokerEpoch();
         return;
       }
-      Api.pause(100);
+      Wait.millis(100);
     }
     throw new BenchmarkFailure("broker " + id + " could not register: " + reply);
   }
@@ -120,22 +115,12 @@ final class FakeBroker implements AutoCloseable {
     });
   }
 
-  /** Adds a report of an empty disk to the heartbeats, without which the planner gives the broker no replicas. */
-  void reportDisk() {
-    disk = new DiskReport(0, 0, 0, List.of(), 0);
-  }
-
-  /** Returns the longest round trip of a heartbeat since the previous call. */
-  long takeSlowestNanos() {
-    return slowestNanos.getAndSet(0);
-  }
-
   private void beat() {
     long applied = epoch;
     while (beating) {
       // Report the controller's last commit index as applied, to simulate a broker that never lags.
       HeartbeatRequest request = new HeartbeatRequest(clusterId, id, epoch, applied, false, false, List.of(),
-          List.of(), List.of(), null, disk);
+          List.of(), List.of(), null, null);
       long sentAt = System.nanoTime();
       switch (controllers.post("/cluster/v1/brokers/heartbeat", request, HeartbeatResponse.class, BEAT_LIMIT)) {
         case Reply.Done<HeartbeatResponse> done -> {
@@ -144,10 +129,11 @@ final class FakeBroker implements AutoCloseable {
         }
         case Reply.Refused<HeartbeatResponse> refused when refused.code() != ErrorCode.NOT_CONTROLLER ->
             throw new BenchmarkFailure("heartbeat of broker " + id + ": " + refused);
-        case Reply.Refused<HeartbeatResponse> _,Reply.Unknown<HeartbeatResponse> _ -> missed.incrementAndGet();
+        default -> {
+          // No controller is active. The next heartbeat is the retry.
+        }
       }
-      slowestNanos.accumulateAndGet(System.nanoTime() - sentAt, Math::max);
-      Api.pause(BEAT_MS);
+      Wait.millis(BEAT_MS);
     }
   }
 
@@ -177,13 +163,12 @@ final class FakeBroker implements AutoCloseable {
     return now;
   }
 
-  /** Returns the number of heartbeats that no controller accepted. Throws if a heartbeat was rejected permanently. */
-  long missed() {
+  /** Throws if a heartbeat was rejected permanently. */
+  void check() {
     RuntimeException failed = failure;
     if (failed != null) {
       throw failed;
     }
-    return missed.get();
   }
 
   @Override

@@ -1,14 +1,14 @@
 package io.ottla.benchmarks.scale;
 
-import io.ottla.benchmarks.Api;
-import io.ottla.benchmarks.BenchmarkFailure;
+import io.ottla.benchmarks.cluster.BenchmarkFailure;
+import io.ottla.benchmarks.cluster.HttpConnection;
+import io.ottla.benchmarks.cluster.Wait;
 import io.ottla.common.metadata.MetadataDelta;
 import io.ottla.common.metadata.MetadataImage;
 import io.ottla.common.metadata.json.MetadataJson;
 import io.ottla.common.wire.WireJson;
 import io.ottla.common.wire.broker.MetadataFetchResponse;
 import java.io.IOException;
-import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.List;
 import java.util.function.Predicate;
@@ -24,7 +24,6 @@ final class MetadataWatch implements AutoCloseable {
   private static final Duration LIMIT = Duration.ofSeconds(5);
 
   private final List<String> urls;
-  private final Api api = new Api();
   private final Thread thread = Thread.ofPlatform().name("metadata").daemon().unstarted(this::run);
   private volatile boolean stopping;
   private MetadataImage image = MetadataImage.EMPTY;
@@ -57,17 +56,17 @@ final class MetadataWatch implements AutoCloseable {
     String query = "/cluster/v1/metadata?fromIndex=" + (image().index() + 1) + "&maxBytes=" + PAGE_BYTES + "&maxWaitMs="
         + WAIT_MS;
     try {
-      Api.Response response = api.get(url + query, LIMIT);
+      HttpConnection.Response response = HttpConnection.once("GET", url + query, "", LIMIT);
       if (response.status() != 200) {
-        Api.pause(20);
+        Wait.millis(20);
         return false;
       }
-      MetadataFetchResponse page = WireJson.read(response.body().getBytes(StandardCharsets.UTF_8),
+      MetadataFetchResponse page = WireJson.read(response.body(),
           MetadataFetchResponse.class);
       page.entries().forEach(this::apply);
       return true;
     } catch (IOException e) {
-      Api.pause(20);
+      Wait.millis(20);
       return false;
     }
   }

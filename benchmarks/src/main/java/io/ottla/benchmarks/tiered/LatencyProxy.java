@@ -1,6 +1,6 @@
 package io.ottla.benchmarks.tiered;
 
-import io.ottla.benchmarks.Api;
+import io.ottla.benchmarks.cluster.Wait;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
@@ -45,7 +45,7 @@ final class LatencyProxy implements AutoCloseable {
         forward(client, server, () -> requested.set(true));
         forward(server, client, () -> {
           if (requested.getAndSet(false)) {
-            Api.pause(latencyMs);
+            Wait.millis(latencyMs);
           }
         });
       }

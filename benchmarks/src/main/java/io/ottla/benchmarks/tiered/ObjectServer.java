@@ -1,7 +1,8 @@
 package io.ottla.benchmarks.tiered;
 
-import io.ottla.benchmarks.Api;
-import io.ottla.benchmarks.BenchmarkFailure;
+import io.ottla.benchmarks.cluster.BenchmarkFailure;
+import io.ottla.benchmarks.cluster.Processes;
+import io.ottla.benchmarks.cluster.Wait;
 import java.io.IOException;
 import java.io.InputStream;
 import java.net.URI;
@@ -10,6 +11,7 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import org.springframework.util.FileSystemUtils;
 import software.amazon.awssdk.auth.credentials.AwsBasicCredentials;
 import software.amazon.awssdk.auth.credentials.StaticCredentialsProvider;
 import software.amazon.awssdk.core.checksums.ResponseChecksumValidation;
@@ -25,14 +27,15 @@ final class ObjectServer implements AutoCloseable {
   private static final String SECRET = "benchmark-secret";
   private static final int START_ATTEMPTS = 120;
 
+  private final Path directory;
   private final Process process;
   private final LatencyProxy proxy;
   private final S3Client client;
   private final Path credentials;
 
   /** @param firstPort the first of eight ports */
-  ObjectServer(Path directory, int firstPort) throws IOException {
-    Files.createDirectories(directory);
+  ObjectServer(Path directory, int firstPort) throws Exception {
+    this.directory = directory;
     credentials = Files.writeString(directory.resolve("credentials"),
         "[default]\naws_access_key_id=" + KEY + "\naws_secret_access_key=" + SECRET + "\n");
     List<String> command = new ArrayList<>(List.of("weed", "server", "-s3", "-dir=" + directory, "-ip=127.0.0.1",
@@ -47,9 +50,13 @@ final class ObjectServer implements AutoCloseable {
         new ProcessBuilder(command).redirectErrorStream(true).redirectOutput(directory.resolve("log").toFile());
     builder.environment().putAll(
         Map.of("AWS_ACCESS_KEY_ID", KEY, "AWS_SECRET_ACCESS_KEY", SECRET, "AWS_EC2_METADATA_DISABLED", "true"));
-    process = builder.start();
-    Runtime.getRuntime().addShutdownHook(new Thread(process::destroyForcibly));
-    createBucket("http://127.0.0.1:" + firstPort);
+    process = Processes.start(builder);
+    try {
+      createBucket("http://127.0.0.1:" + firstPort);
+    } catch (RuntimeException e) {
+      Processes.kill(List.of(process.toHandle()));
+      throw e;
+    }
     proxy = new LatencyProxy(firstPort);
     client = client(proxy.url());
   }
@@ -70,7 +77,7 @@ final class ObjectServer implements AutoCloseable {
           if (attempt == START_ATTEMPTS) {
             throw new BenchmarkFailure("SeaweedFS did not start", e);
           }
-          Api.pause(250);
+          Wait.millis(250);
         }
       }
     }
@@ -110,6 +117,7 @@ final class ObjectServer implements AutoCloseable {
   public void close() throws IOException {
     client.close();
     proxy.close();
-    process.destroyForcibly();
+    Processes.kill(List.of(process.toHandle()));
+    FileSystemUtils.deleteRecursively(directory);
   }
 }

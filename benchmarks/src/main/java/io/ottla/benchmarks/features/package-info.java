@@ -1,0 +1,5 @@
+/** The workloads that measure one feature each. */
+@NullMarked
+package io.ottla.benchmarks.features;
+
+import org.jspecify.annotations.NullMarked;

@@ -1,0 +1,125 @@
+package io.ottla.benchmarks.kafka;
+
+import io.ottla.benchmarks.cluster.Cluster;
+import io.ottla.benchmarks.cluster.OttlaCluster;
+import io.ottla.benchmarks.cluster.Rate;
+import io.ottla.benchmarks.cluster.Topic;
+import io.ottla.benchmarks.harness.Lab;
+import io.ottla.benchmarks.harness.Rounds;
+import io.ottla.benchmarks.harness.Trial;
+import io.ottla.benchmarks.load.HttpLoad;
+import io.ottla.benchmarks.load.KafkaLoad;
+import io.ottla.benchmarks.report.Table;
+import io.ottla.cli.bench.BenchOptions.Shape;
+import io.ottla.cli.bench.HttpTarget;
+import io.ottla.cli.bench.Measured;
+import io.ottla.cli.bench.ReadFormat;
+import java.net.URI;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+
+/** The records per second of Kafka's Java client on both systems, and of Ottla's HTTP API beside that client. */
+public final class Throughput {
+  private static final int KB = 1_024;
+  private static final int DEFAULT_BATCH_BYTES = 16 * KB;
+  private static final List<Shape> SMALL_REQUESTS = List.of(new Shape(1, 100, 64), new Shape(1, 100, 16),
+      new Shape(1, 100, 1), new Shape(100, 100, 16), new Shape(100, 100, 4));
+  private static final Shape LARGE_REQUESTS = new Shape(250, KB, 8);
+
+  private final Lab lab;
+  private final Table table = Table.besideKafka("CPU per record, Ottla / Kafka (µs)");
+
+  public Throughput(Lab lab) {
+    this.lab = lab;
+  }
+
+  public Table produce() throws Exception {
+    Map<String, Object> zstd = new HashMap<>(KafkaLoad.LARGE_BATCHES);
+    zstd.put("compression.type", "zstd");
+    int many = lab.options().size(1_000);
+    produce("Produce 100 B", Topic.PARTITIONS, Map.of(), 100);
+    produce("Produce 1 KB in large batches", Topic.PARTITIONS, KafkaLoad.LARGE_BATCHES, KB);
+    produce("Produce 1 KB in large batches with zstd", Topic.PARTITIONS, zstd, KB);
+    produce(String.format(Locale.ROOT, "Produce 100 B to %,d partitions", many), many, Map.of(), 100);
+    lab.settle(30); // The brokers delete the partitions in the background.
+    return table;
+  }
+
+  private void produce(String title, int partitions, Map<String, ?> settings, int size) throws Exception {
+    List<Cluster> clusters = List.of(lab.ottla(), lab.kafka());
+    try (KafkaLoad ottla = KafkaLoad.unkeyed(clusters.getFirst().createTopic(partitions, Map.of()), settings, size);
+        KafkaLoad kafka = KafkaLoad.unkeyed(clusters.getLast().createTopic(partitions, Map.of()), settings, size)) {
+      addRow(title, 0, lab.alternate(title, List.of(ottla::stream, kafka::stream)));
+    }
+  }
+
+  public Table consume() throws Exception {
+    consume("Consume 100 B", Map.of(), 100, lab.options().size(1_000_000));
+    consume("Consume 1 KB", KafkaLoad.LARGE_BATCHES, KB, lab.options().size(250_000));
+    return table;
+  }
+
+  private void consume(String title, Map<String, ?> settings, int size, int records) throws Exception {
+    try (KafkaLoad ottla = KafkaLoad.unkeyed(lab.ottla().createTopic(), settings, size);
+        KafkaLoad kafka = KafkaLoad.unkeyed(lab.kafka().createTopic(), settings, size)) {
+      addRow(title, 0, lab.alternate(title, List.of(fillAndRead(ottla, records), fillAndRead(kafka, records))));
+    }
+  }
+
+  private static Trial<Rate> fillAndRead(KafkaLoad load, long records) {
+    long filled = load.fill(records);
+    return seconds -> Rate.repeat(seconds, () -> load.topic().readAll(_ -> {}).expect(filled));
+  }
+
+  public Table httpProduce() throws Exception {
+    for (Shape shape : SMALL_REQUESTS) {
+      // The shared warm-up does not use HTTP, so the first shape has a longer one.
+      httpProduce(shape, lab.ottla().urls(), DEFAULT_BATCH_BYTES, shape.equals(SMALL_REQUESTS.getFirst()) ? 0.5 : 0.05);
+    }
+    httpProduce(LARGE_REQUESTS, lab.ottla().urls().subList(0, 1), 256 * KB, 0.1);
+    return table;
+  }
+
+  /** Kafka's producer does not linger, because each client waits for its acknowledgements. */
+  private void httpProduce(Shape shape, List<URI> urls, int batchBytes, double warmupShare) throws Exception {
+    String title = "HTTP produce " + HttpLoad.describe(shape);
+    try (Topic topic = lab.ottla().createTopic();
+        HttpTarget http = HttpLoad.target(urls, "--topic", topic.name());
+        KafkaLoad kafka = KafkaLoad.keyed(lab.kafka().createTopic(), Map.of("linger.ms", 0, "batch.size", batchBytes),
+            shape.valueBytes())) {
+      addRow(title, 0, lab.alternate(title, warmupShare,
+          List.of(seconds -> HttpLoad.produce(http, topic, shape, seconds),
+              seconds -> kafka.closedLoop(shape.clients(), shape.records(), seconds))));
+    }
+  }
+
+  public Table httpConsume() throws Exception {
+    OttlaCluster ottla = lab.ottla();
+    try (KafkaLoad kafka = KafkaLoad.keyed(lab.kafka().createTopic(), Map.of(), 100);
+        HttpTarget http = HttpLoad.target(ottla.urls())) {
+      long records = http.fill(lab.options().size(500_000));
+      List<Trial<Rate>> sides = new ArrayList<>();
+      for (ReadFormat format : List.of(ReadFormat.BATCHES, ReadFormat.BINARY, ReadFormat.JSON)) {
+        sides.add(seconds -> Rate.repeat(seconds, () -> {
+          long cpuBefore = ottla.brokerCpuNanos();
+          Measured measured = http.drain(format);
+          return new Rate(measured.records(), measured.nanos(), ottla.brokerCpuNanos() - cpuBefore).expect(records);
+        }));
+      }
+      sides.add(fillAndRead(kafka, records));
+      Rounds<Rate> rounds = lab.alternate("HTTP consume", 0.05, sides);
+      addRow("HTTP consume 100 B as record batches", 0, rounds);
+      addRow("HTTP consume 100 B as base64", 1, rounds);
+      addRow("HTTP consume 100 B as JSON", 2, rounds);
+    }
+    return table;
+  }
+
+  private void addRow(String title, int side, Rounds<Rate> rounds) {
+    table.compare(title + " (records/s)", rounds.higherIsBetter(side, Rate::perSecond),
+        rounds.medians(side, Rate::cpuMicrosEach));
+  }
+}

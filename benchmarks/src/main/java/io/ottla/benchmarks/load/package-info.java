@@ -1,0 +1,5 @@
+/** Load generators that several workloads share. */
+@NullMarked
+package io.ottla.benchmarks.load;
+
+import org.jspecify.annotations.NullMarked;

@@ -1,0 +1,64 @@
+package io.ottla.benchmarks.report;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
+import java.util.Collections;
+import java.util.List;
+import java.util.stream.Stream;
+
+/**
+ * Writes results into the manual of a checkout. The chart is drawn from the tables of the page, so it also shows the
+ * workloads of earlier runs.
+ */
+public record Manual(Path root) {
+  private static final String PAGE = "docs/reference/performance.md";
+  private static final String CHART = "docs/reference/performance.svg";
+  private static final String README = "README.md";
+  /** The files that a run changes, relative to the checkout. */
+  public static final List<String> FILES = List.of(PAGE, CHART, README);
+  private static final String COMMAND = "Command: ";
+
+  /** Returns a table with its origin, which names the build and the machine. */
+  public static String section(Table table, String command, String origin) {
+    return table.markdown() + "\n" + COMMAND + "`" + command + "`, " + origin + ".\n";
+  }
+
+  public Page page() throws IOException {
+    return read(PAGE);
+  }
+
+  /** Replaces the section of one workload, and draws the chart again. */
+  public void write(String workload, String section) throws IOException {
+    Page page = page().with(workload, section);
+    replace(PAGE, page.text());
+    List<Chart.Bar> bars = page.names().stream().map(page::section).flatMap(Manual::bars).toList();
+    if (!bars.isEmpty()) {
+      replace(CHART, Chart.svg(bars));
+      replace(README, read(README).with("chart", "![Ottla compared with Apache Kafka](" + CHART + ")").text());
+    }
+  }
+
+  /** Returns the ratios of a section that this program has written, if it is a comparison with Kafka. */
+  private static Stream<Chart.Bar> bars(String section) {
+    List<List<String>> rows = section.lines().filter(line -> line.startsWith("| ")).map(Table::cells).toList();
+    if (!section.contains("\n" + COMMAND) || rows.isEmpty()
+        || Collections.indexOfSubList(rows.getFirst(), Table.KAFKA_COLUMNS) != 0) {
+      return Stream.empty();
+    }
+    int ratio = Table.KAFKA_COLUMNS.size() - 1;
+    return rows.stream().skip(1).filter(row -> !row.get(ratio).isEmpty()).map(row -> new Chart.Bar(
+        row.getFirst().replaceFirst(" \\([^(]*\\)$", ""), Double.parseDouble(row.get(ratio).replace(",", ""))));
+  }
+
+  private Page read(String file) throws IOException {
+    return new Page(Files.readString(root.resolve(file)));
+  }
+
+  /** The rename is atomic, so an interrupted run leaves no partial page. */
+  private void replace(String file, String text) throws IOException {
+    Files.move(Files.writeString(root.resolve(file + ".new"), text), root.resolve(file),
+        StandardCopyOption.ATOMIC_MOVE);
+  }
+}

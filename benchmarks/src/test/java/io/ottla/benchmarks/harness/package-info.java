@@ -1,0 +1,4 @@
+@NullMarked
+package io.ottla.benchmarks.harness;
+
+import org.jspecify.annotations.NullMarked;
