@@ -4,5 +4,6 @@
     <target>System.err</target>
     <encoder><pattern>%level %logger{0}: %message%n</pattern></encoder>
   </appender>
+  <logger name="org.apache.kafka.clients.admin" level="OFF"/>
   <root level="ERROR"><appender-ref ref="stderr"/></root>
 </configuration>
