@@ -13,7 +13,6 @@ import picocli.CommandLine.Option;
 public final class BenchOptions {
   private static final List<Integer> DEFAULT_CLIENTS = List.of(1, 16, 64);
   private static final List<Integer> DEFAULT_RECORDS = List.of(1, 100);
-  private static final Shape LARGE_BATCHES = new Shape(250, 1024, 8);
 
   @Option(names = "--records", split = ",", paramLabel = "N",
       description = "Records per produce request. Each value is combined with each value of --connections. If neither "
@@ -71,9 +70,6 @@ public final class BenchOptions {
   @Nullable
   Path baselineFile;
 
-  /** Whether the default workloads include the one with large batches, which writes gigabytes per minute. */
-  public boolean largeBatches;
-
   /** A produce workload: the records per request, the size of their values, and the number of concurrent clients. */
   public record Shape(int records, int valueBytes, int clients) {}
 
@@ -82,8 +78,6 @@ public final class BenchOptions {
     if (records.isEmpty() && connections.isEmpty()) {
       DEFAULT_CLIENTS.forEach(clients -> shapes.add(new Shape(1, valueBytes, clients)));
       shapes.addAll(List.of(new Shape(100, valueBytes, 4), new Shape(100, valueBytes, 16)));
-      if (largeBatches)
-        shapes.add(LARGE_BATCHES);
       return shapes;
     }
     for (int size : records.isEmpty() ? DEFAULT_RECORDS : records) {

@@ -54,29 +54,15 @@ public record BenchReport(String subject, Map<String, String> setting, Sequenced
 
   /** Prints the tables, and writes the report as JSON if the options specify a file. */
   public void publish(BenchOptions options, Consumer<String> print) {
-    publish(options, null, print);
-  }
-
-  private void publish(BenchOptions options, @Nullable JsonNode peer, Consumer<String> print) {
     Path file = options.jsonFile;
     try {
       if (file != null)
         Files.writeString(file, Json.pretty(json()) + "\n");
       Path baselineFile = options.baselineFile;
-      markdown(baselineFile == null ? peer : Json.parse(Files.readAllBytes(baselineFile))).forEach(print);
+      markdown(baselineFile == null ? null : Json.parse(Files.readAllBytes(baselineFile))).forEach(print);
     } catch (IOException e) {
       throw new CommandFailure(ExitCode.FAILED, "cannot read or write a report file: " + e);
     }
-  }
-
-  /**
-   * Prints the tables of a peer system that was measured in the same run, then publishes this report with its
-   * throughput ratios relative to the peer.
-   */
-  public void publishBeside(BenchReport peer, BenchOptions options, Consumer<String> print) {
-    peer.markdown(null).forEach(print);
-    print.accept("");
-    publish(options, peer.json(), print);
   }
 
   /**
