@@ -21,8 +21,9 @@ record ElectionRules(IntPredicate active, IntPredicate unfenced, int configuredM
 
   /** Returns the rules that result from the topic's effective settings and the current broker states. */
   static ElectionRules of(MetadataImage image, TopicImage topic) {
-    return new ElectionRules(image::isActive, id -> isUnfenced(image, id), image.configuredMinIsr(topic),
+    ElectionRules rules = new ElectionRules(image::isActive, id -> isUnfenced(image, id), image.configuredMinIsr(topic),
         lastKnownLeaderMayLead(image, topic), anyReplicaMayLead(image, topic));
+    return rules.allowUnclean() && LostTiering.obstacle(image, topic).isPresent() ? rules.cleanOnly() : rules;
   }
 
   int minIsr(PartitionState partition) {

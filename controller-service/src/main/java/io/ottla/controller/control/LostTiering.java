@@ -1,6 +1,7 @@
 package io.ottla.controller.control;
 
 import io.ottla.common.error.ErrorCode;
+import io.ottla.common.metadata.BrokerRegistration;
 import io.ottla.common.metadata.ConfigResource;
 import io.ottla.common.metadata.MetadataImage;
 import io.ottla.common.metadata.MetadataRecord;
@@ -93,8 +94,10 @@ final class LostTiering {
           + "does not tier it. Set " + TopicConfigs.CLEANUP_POLICY + "=delete and " + RemoteConfigs.STORAGE_ENABLE
           + "=true for the topic, or set " + RemoteConfigs.ACCEPT_LOSS + "=true to continue without these records.");
     }
-    boolean unchecked = QuorumRecovery.awaitsBucketCheck(image)
-        && image.brokers().values().stream().anyMatch(broker -> !broker.fenced() && BucketIdentity.hasBucket(broker));
+    // The entry that unfences the first broker can also elect it.
+    boolean allFenced = image.brokers().values().stream().allMatch(BrokerRegistration::fenced);
+    boolean unchecked = QuorumRecovery.awaitsBucketCheck(image) && image.brokers().values().stream()
+        .anyMatch(broker -> (allFenced || !broker.fenced()) && BucketIdentity.hasBucket(broker));
     return unchecked
         ? Optional.of("The recovery may have lost the enabling of tiered storage for topic '" + topic.name()
             + "', and no broker has been able to check the bucket yet. Make the bucket available and retry, or set "

@@ -20,6 +20,8 @@ import java.util.Map;
 import java.util.UUID;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** A quorum recovery from a copy in which the topic is not tiered. */
 class LostTieringTest {
@@ -78,6 +80,26 @@ class LostTieringTest {
     assertThat(cluster.control.finishRecovery().error()).as("each recovery needs its own check").isPresent();
     on.alterCluster(ACCEPT_LOSS);
     assertThat(cluster.control.finishRecovery().error()).isEmpty();
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void anAutomaticUncleanElectionAlsoWaitsForTheCheck(boolean allFenced) throws IOException {
+    on.alter("t", "unclean.leader.election.enable=true");
+    recover("s3://bucket", 1, 2);
+    assertThat(cluster.partition(id, 0).isr()).containsExactly(1);
+    if (allFenced) {
+      cluster.kill(2);
+    }
+    cluster.kill(1);
+    cluster.beat(2);
+    cluster.periodicTasks();
+    assertThat(cluster.broker(2).fenced()).isFalse();
+    assertThat(cluster.partition(id, 0).hasLeader()).isFalse();
+
+    report(2, Map.of(id, 40L));
+    assertThat(cluster.partition(id, 0).leader()).isEqualTo(2);
+    assertThat(on.remote(id).isVerified(0)).isFalse();
   }
 
   @Test
