@@ -9,6 +9,7 @@ import io.ottla.broker.remote.bucket.Bucket;
 import io.ottla.broker.remote.bucket.BucketException;
 import io.ottla.broker.remote.bucket.RateLimit;
 import io.ottla.broker.remote.bucket.TransferMemory;
+import io.ottla.broker.remote.format.ObjectKeys;
 import io.ottla.broker.remote.format.RemoteObject;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
@@ -108,7 +109,9 @@ public final class RemoteProducers {
       guards.offerBatches(log.reader().verified(slice));
       next = slice.nextOffset();
     }
-    if (previous != null && guards.lacksRequests()) {
+    // Sessions are scoped to the topic id, so those of a restore's source would match new requests.
+    if (previous != null && guards.lacksRequests()
+        && ObjectKeys.require(previous.key(), ObjectKeys.Type.LOG).partition().equals(log.id())) {
       try {
         ProducerSnapshotFormat.read(bucket, previous, _ -> {}, guards::offerPage);
       } catch (BucketException e) {

@@ -119,6 +119,20 @@ class RemoteProducersTest {
   }
 
   @Test
+  void aRestoredPartitionTakesNoSessionFromTheStateOfItsSource() {
+    append(session(1, 0));
+    String directory = ObjectKeys.directory("source", new TopicIdPartition(new UUID(7, 8), 0));
+    RemoteObject source = new RemoteObject(ObjectKeys.log(directory, 0, 1, 1, 0), 0, 1, 1, 0, 1, false);
+    producers.upload(log, Runnable::run, null, 0, source);
+    log.producers().resetWithoutProducers(1, false);
+    log.startEpoch(1);
+    append(key(1));
+    append(session(1, 0));
+
+    assertThat(load(upload(source, 2)).guards().match(session(1, 0), 1)).isEqualTo(GuardMatch.NEW);
+  }
+
+  @Test
   void aBatchAfterTheRemoteEndIsNoDuplicateAndAnEarlierOneStaysRejected() {
     append(batch(1, 0));
     append(batch(2, 0));
