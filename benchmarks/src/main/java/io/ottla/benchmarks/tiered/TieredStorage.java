@@ -91,7 +91,9 @@ public final class TieredStorage {
     Topic local = create(Map.of());
     for (int recordBytes : List.of(100, KB)) {
       String title = "HTTP produce " + HttpLoad.describe(new Shape(RECORDS_PER_REQUEST, recordBytes, 8));
-      Rounds<Rate> rounds = lab.alternate(title, List.of(trial(uploaded, recordBytes), trial(local, recordBytes)));
+      // This cluster has not had the shared warm-up, so the first shape has a longer one.
+      Rounds<Rate> rounds = lab.alternate(title, recordBytes == KB ? 0.1 : 0.5,
+          List.of(trial(uploaded, recordBytes), trial(local, recordBytes)));
       table.compare(title + " (records/s)", rounds.higherIsBetter(Rate::perSecond));
     }
   }
