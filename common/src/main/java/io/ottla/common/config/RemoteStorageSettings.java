@@ -40,8 +40,8 @@ public record RemoteStorageSettings(
         + "first log directory.")
     @Nullable Path cacheDir,
     @Name("remote.storage.cache.bytes") @DefaultValue("1073741824")
-    @Min(value = 8 * 1024 * 1024, message = "must be at least 8388608, the size of two chunks")
-    @Doc("The disk space in bytes for downloaded chunks, at least 8 MiB. Allow 16 MiB for each partition that "
+    @Min(value = 16 * 1024 * 1024, message = "must be at least 16777216, the size of two chunks")
+    @Doc("The disk space in bytes for downloaded chunks, at least 16 MiB. Allow 32 MiB for each partition that "
         + "consumers read from the bucket concurrently.")
     long cacheBytes,
     @Name("remote.storage.checkpoint.interval.ms") @DefaultValue("60000") @Positive(message = "must be at least 1")

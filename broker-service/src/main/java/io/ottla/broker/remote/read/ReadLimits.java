@@ -1,5 +1,6 @@
 package io.ottla.broker.remote.read;
 
+import io.ottla.broker.remote.bucket.Bucket;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -12,8 +13,9 @@ import org.jspecify.annotations.Nullable;
  * @param retryMs the pause after a failed download
  */
 public record ReadLimits(long cacheBytes, long heapBytes, int chunkBytes, int maxPrefetches, long retryMs) {
-  private static final int CHUNK_BYTES = 4 * 1024 * 1024;
-  /** With 100 ms to the first byte, this many chunks in flight sustain about 1 GB/s. */
+  /** A server may read and decompress a whole part of an upload for any range in it, so a chunk is one part. */
+  private static final int CHUNK_BYTES = Bucket.PART_BYTES;
+  /** With 100 ms to the first byte, this many chunks in flight sustain about 2 GB/s. */
   static final int MAX_WINDOW = 32;
   private static final long RETRY_MS = 500;
 
