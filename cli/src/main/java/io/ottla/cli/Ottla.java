@@ -41,6 +41,7 @@ import io.ottla.cli.work.WorkCommand;
 import java.io.PrintWriter;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
+import java.util.List;
 import java.util.Map;
 import java.util.concurrent.Callable;
 import picocli.AutoComplete;
@@ -54,19 +55,19 @@ import picocli.CommandLine.ParameterException;
 /** The root command. It runs a subcommand and maps failures to messages and exit codes. */
 @Command(name = "ottla", description = "A replicated log cluster with an HTTP API.",
     versionProvider = Ottla.Version.class,
-    subcommands = {StartCommand.Up.class, StartCommand.Dev.class, StatusCommand.class, NodeCommand.class,
-        DownCommand.class, ServerCommand.class, TrainCommand.class,
-        TopicsCommand.class, SchemasCommand.class, PartitionsCommand.class, BrokersCommand.class,
-        ProduceCommand.class, ConsumeCommand.class, TailCommand.class, QueuesCommand.class, WorkCommand.class,
-        SubscriptionsCommand.class, GroupsCommand.class, TransactionsCommand.class, ConfigsCommand.class,
-        UsersCommand.class, AclsCommand.class, KeysCommand.class, QuotasCommand.class, FeaturesCommand.class,
-        QuorumCommand.class, MetadataCommand.class, BenchCommand.class, BackupCommand.class, RestoreCommand.class,
-        StorageCommand.class, Ottla.Completion.class},
     footer = {"", "Quick start:", "  ottla up", "  ottla topics create demo --partitions 6",
         "  git log --pretty='%%an %%s' | ottla produce demo", "  ottla consume demo --from-beginning", "",
         "Exit codes: 0 success, 1 failure, 2 usage error, 3 not found, 4 conflict, 5 access denied, 6 unreachable, 7 "
             + "outcome unknown, 8 partial success."})
 public final class Ottla extends CommandGroup {
+  private static final List<Class<?>> COMMANDS = List.of(StartCommand.Up.class, StartCommand.Dev.class,
+      StatusCommand.class, NodeCommand.class, DownCommand.class, ServerCommand.class, TrainCommand.class,
+      TopicsCommand.class, SchemasCommand.class, PartitionsCommand.class, BrokersCommand.class, ProduceCommand.class,
+      ConsumeCommand.class, TailCommand.class, QueuesCommand.class, WorkCommand.class, SubscriptionsCommand.class,
+      GroupsCommand.class, TransactionsCommand.class, ConfigsCommand.class, UsersCommand.class, AclsCommand.class,
+      KeysCommand.class, QuotasCommand.class, FeaturesCommand.class, QuorumCommand.class, MetadataCommand.class,
+      BenchCommand.class, BackupCommand.class, RestoreCommand.class, StorageCommand.class, Completion.class);
+
   private final Context context;
 
   @Option(names = {"-h",
@@ -78,7 +79,7 @@ public final class Ottla extends CommandGroup {
       description = "Print the stack trace of a failure.")
   private boolean debug;
 
-  Ottla(Context context) {
+  private Ottla(Context context) {
     this.context = context;
   }
 
@@ -100,7 +101,7 @@ public final class Ottla extends CommandGroup {
 
   /** Runs one command line and returns the exit status. */
   public static int run(Context context, String... arguments) {
-    CommandLine line = new CommandLine(new Ottla(context));
+    CommandLine line = commandLine(context, arguments);
     Console console = context.console();
     line.setOut(new PrintWriter(console.out(), true, StandardCharsets.UTF_8));
     line.setErr(new PrintWriter(console.err(), true, StandardCharsets.UTF_8));
@@ -110,6 +111,19 @@ public final class Ottla extends CommandGroup {
     line.setParameterExceptionHandler((failure, args) -> usage(console, failure));
     line.setExecutionExceptionHandler((failure, failed, parsed) -> report(console, failure, failed));
     return line.execute(arguments);
+  }
+
+  /**
+   * Builds the parser of the command that the first argument names, or else of all commands. Picocli takes longer to
+   * inspect all commands than most of them take to run.
+   */
+  static CommandLine commandLine(Context context, String... arguments) {
+    List<Class<?>> named = COMMANDS.stream()
+        .filter(command -> arguments.length > 0 && command.getAnnotation(Command.class).name().equals(arguments[0]))
+        .toList();
+    CommandLine line = new CommandLine(new Ottla(context));
+    (named.isEmpty() ? COMMANDS : named).forEach(line::addSubcommand);
+    return line;
   }
 
   private static int usage(Console console, ParameterException failure) {
@@ -161,7 +175,7 @@ public final class Ottla extends CommandGroup {
   static final class Completion extends BaseCommand implements Callable<Integer> {
     @Override
     public Integer call() {
-      console().print(AutoComplete.bash("ottla", spec().root().commandLine()));
+      console().print(AutoComplete.bash("ottla", commandLine(context())));
       return ExitCode.OK;
     }
   }

@@ -31,11 +31,11 @@ class OttlaTest {
     return new Cli(home);
   }
 
-  private static CommandLine newCommandLine() {
+  private static CommandLine newCommandLine(String... arguments) {
     PrintStream nowhere = new PrintStream(OutputStream.nullOutputStream(), false, StandardCharsets.UTF_8);
     Console console = new Console(new ByteArrayInputStream(new byte[0]), nowhere, nowhere, Console.Terminals.NONE,
         false);
-    return new CommandLine(new Ottla(new Context(console, Path.of("."), "java", Map.of())))
+    return Ottla.commandLine(new Context(console, Path.of("."), "java", Map.of()), arguments)
         .setCaseInsensitiveEnumValuesAllowed(true);
   }
 
@@ -65,6 +65,12 @@ class OttlaTest {
       String[] words = example.substring("ottla ".length()).replaceAll(" <.*", "").split(" +");
       assertThat(parses(words)).as(example).isTrue();
     }
+  }
+
+  @Test
+  void onlyTheNamedCommandIsInspectedUnlessAnOptionPrecedesIt() {
+    assertThat(newCommandLine("topics", "list").getSubcommands()).containsOnlyKeys("topics");
+    assertThat(newCommandLine("--debug", "topics", "list").getSubcommands()).containsKeys("topics", "queues");
   }
 
   @Test
