@@ -24,7 +24,6 @@
         <groupId>org.springframework.boot</groupId>
         <artifactId>spring-boot-maven-plugin</artifactId>
         <configuration><mainClass>io.ottla.benchmarks.Benchmarks</mainClass></configuration>
-        <executions><execution><goals><goal>repackage</goal></goals></execution></executions>
       </plugin>
     </plugins>
   </build>

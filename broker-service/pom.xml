@@ -76,7 +76,6 @@
                   <artifactId>proto-google-common-protos</artifactId>
                   <version>${google-common-protos.version}</version>
                   <includes>google/type/*.proto</includes>
-                  <overWrite>true</overWrite>
                 </artifactItem>
               </artifactItems>
               <outputDirectory>${project.build.outputDirectory}</outputDirectory>
@@ -93,7 +92,6 @@
       <plugin>
         <groupId>org.springframework.boot</groupId>
         <artifactId>spring-boot-maven-plugin</artifactId>
-        <executions><execution><goals><goal>repackage</goal></goals></execution></executions>
       </plugin>
     </plugins>
   </build>
