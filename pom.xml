@@ -95,7 +95,7 @@
     <formatter.config>${maven.multiModuleProjectDirectory}/build-config/eclipse-formatter.xml</formatter.config>
     <!-- The JUnit tag expressions and simulation seeds of the default build. The profiles override them. -->
     <rotating.tags>group-1 | group-2 | group-3 | group-4 | group-5 | group-6 | group-7 | group-8 | group-9 | group-10 | group-11</rotating.tags>
-    <unit.tags>!(extended | ${rotating.tags})</unit.tags>
+    <unit.tags>!(extended | faults | ${rotating.tags})</unit.tags>
     <it.tags>smoke</it.tags>
     <ottla.sim.seeds>10</ottla.sim.seeds>
     <!-- Whether integration tests create the nodes' AOT caches, which pays off only when many nodes start. -->
@@ -421,7 +421,7 @@
       <id>check</id>
       <activation><property><name>check</name></property></activation>
       <properties>
-        <unit.tags>!(extended | simulation | ${rotating.tags})</unit.tags>
+        <unit.tags>!(extended | faults | simulation | ${rotating.tags})</unit.tags>
         <!-- Despite its name, `false` compiles only the changed files instead of their whole module. -->
         <maven.compiler.useIncrementalCompilation>false</maven.compiler.useIncrementalCompilation>
       </properties>

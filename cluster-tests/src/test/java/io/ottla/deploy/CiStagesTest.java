@@ -32,6 +32,6 @@ class CiStagesTest {
       "cluster/NoDescriptorsIT", "sim/quorum/InjectedBugTest", "sim/cluster/InjectedClusterBugTest"})
   void aSafetyTestNeverRotates(String test) {
     assertThat(Script.ROOT.resolve("cluster-tests/src/test/java/io/ottla/" + test + ".java")).content()
-        .doesNotContain("@Tag(\"group-", "@Tag(\"containers");
+        .doesNotContain("@Tag(\"group-", "@Tag(\"extended", "@Tag(\"containers");
   }
 }

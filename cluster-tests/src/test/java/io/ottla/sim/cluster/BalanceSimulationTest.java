@@ -36,7 +36,7 @@ final class BalanceSimulationTest {
     }
   }
 
-  @Tag("extended")
+  @Tag("faults")
   @ParameterizedTest
   @EnumSource
   void injectedBugIsFound(BalanceBug bug) {

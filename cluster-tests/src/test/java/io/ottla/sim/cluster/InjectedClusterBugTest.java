@@ -13,7 +13,7 @@ import org.junit.jupiter.params.provider.MethodSource;
 
 /** Each injected bug must violate an invariant with a seed that passes without the bug. */
 @ExtendWith(QuietLogs.class)
-@Tag("extended")
+@Tag("faults")
 final class InjectedClusterBugTest {
   private static final DetectingSeeds DETECTING_SEEDS =
       new DetectingSeeds("cluster", Integer.getInteger("ottla.sim.bugSeeds", 2_000));

@@ -10,7 +10,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
 /** Each injected bug must violate an invariant with a seed that passes without the bug. */
-@Tag("extended")
+@Tag("faults")
 final class InjectedBugTest {
   private static final DetectingSeeds DETECTING_SEEDS = new DetectingSeeds("quorum", 2_000);
 

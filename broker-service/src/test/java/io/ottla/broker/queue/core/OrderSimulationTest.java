@@ -58,7 +58,7 @@ class OrderSimulationTest {
     assertThat(new OrderSim(0, OrderSim.Bug.NONE).run()).isEqualTo(run);
   }
 
-  @Tag("extended")
+  @Tag("faults")
   @ParameterizedTest
   @EnumSource(names = "NONE", mode = EnumSource.Mode.EXCLUDE)
   void anInjectedBugIsDetected(OrderSim.Bug bug) {

@@ -72,7 +72,7 @@ class TransactionSimulationTest {
     assertThat(first).isNotEmpty().isEqualTo(second);
   }
 
-  @Tag("extended")
+  @Tag("faults")
   @ParameterizedTest
   @EnumSource(names = "NONE", mode = EnumSource.Mode.EXCLUDE)
   void anInjectedBugIsReportedAsItsAnomalies(Bug bug) {
