@@ -456,7 +456,7 @@ public final class LocalReplica {
 
   /** See {@link PartitionReplica#deletableEnd}. */
   public long deletableEnd() {
-    return lock.call(core::deletableEnd);
+    return lock.call(() -> core.deletableEnd(context.clock().millis()));
   }
 
   /** Returns a consistent snapshot of the leader's offsets, or null if this replica is not the leader. */

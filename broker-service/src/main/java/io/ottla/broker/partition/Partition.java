@@ -283,8 +283,11 @@ public final class Partition {
           requested.lastFetchedEpoch(), requested.durableOffset(), requested.logStartOffset());
       if (requested.producers() != null) { // the follower is about to reset its log, so its position is no progress
         FetchDecision.Rejected rejection = leader.validateFetch(position, context.brokers());
-        return rejection == null ? fetched(leader, requested, null, null)
-            : FetchedPartition.failed(requested, rejection.code());
+        if (rejection != null) {
+          return FetchedPartition.failed(requested, rejection.code());
+        }
+        leader.onProducerFetch(request.brokerId(), requested.producers().startOffset(), context.clock().millis());
+        return fetched(leader, requested, null, null);
       }
       FetchDecision decision = leader.onFetch(position, context.brokers(), context.clock().millis());
       replica.settle();

@@ -37,6 +37,8 @@ public non-sealed class FollowerReplica implements ReplicaRole {
   private long leaderHorizon;
   private @Nullable Transfer transfer;
   private boolean matchesLeader;
+  /** Whether this role has reset the log to an offset above 0. */
+  private boolean hasSkipped;
 
   /**
    * A reset that waits for the leader's producer state.
@@ -163,9 +165,12 @@ public non-sealed class FollowerReplica implements ReplicaRole {
     return log.logEndOffset() > 0 && Math.max(log.logEndOffset(), log.deletion().removalHorizon()) < horizon;
   }
 
-  /** Returns whether this log lacks more uploaded records than it has, in which case it is not worth keeping. */
+  /**
+   * Returns whether this log lacks more uploaded records than it has, in which case it is not worth keeping. A follower
+   * skips only once, because each upload during a reset would otherwise cause the next reset.
+   */
   boolean skipsUploadedRecords() {
-    return view.uploadedEnd() - log.logEndOffset() > log.logEndOffset() - log.logStartOffset();
+    return !hasSkipped && view.uploadedEnd() - log.logEndOffset() > log.logEndOffset() - log.logStartOffset();
   }
 
   /** Empties the log and returns {@code step}, or starts the transfer that must precede the reset. */
@@ -227,6 +232,7 @@ public non-sealed class FollowerReplica implements ReplicaRole {
 
   /** No record of an empty log depends on a tombstone or marker, so the log adopts the leader's horizon. */
   private void afterReset(long start, long horizon) {
+    hasSkipped = start > 0;
     highWatermark.limitTo(start);
     highWatermark.advanceTo(start);
     copy.start();

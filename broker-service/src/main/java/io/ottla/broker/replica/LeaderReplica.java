@@ -32,6 +32,7 @@ public non-sealed class LeaderReplica implements ReplicaRole {
   private final long electedAtMs;
   private final Map<Integer, FollowerProgress> followers = new TreeMap<>();
   private final FollowerCopies copies = new FollowerCopies();
+  private final TailLeases leases = new TailLeases();
   private long lastStallEndMs = Long.MIN_VALUE;
   private PartitionView view;
   private IsrState isr;
@@ -193,7 +194,18 @@ public non-sealed class LeaderReplica implements ReplicaRole {
           + context.log().logStartOffset());
     }
     recordProgress(fetch, nowMs);
+    leases.onFetch(fetch.brokerId(), fetch.fetchOffset());
     return new Serve(fetch.fetchOffset());
+  }
+
+  /** Records that a follower copies the producer state in order to reset its log to the offset. */
+  public void onProducerFetch(int follower, long startOffset, long nowMs) {
+    leases.onReset(follower, startOffset, nowMs);
+  }
+
+  /** See {@link TailLeases#lowestOffset}. */
+  long leasedOffset(long nowMs) {
+    return leases.lowestOffset(nowMs);
   }
 
   /**

@@ -218,10 +218,12 @@ public final class PartitionReplica {
    * Returns the offset below which this replica may delete its local records, because the bucket has them. A follower
    * first compares its log with the leader's. Otherwise, it could delete the evidence that the two have diverged.
    */
-  public long deletableEnd() {
-    ReplicaRole current = role;
-    return current instanceof LeaderReplica || (current instanceof FollowerReplica follower && follower.matchesLeader())
-        ? Math.min(highWatermark(), current.view().uploadedEnd())
+  public long deletableEnd(long nowMs) {
+    if (role instanceof LeaderReplica leader) {
+      return Math.min(Math.min(highWatermark(), leader.view().uploadedEnd()), leader.leasedOffset(nowMs));
+    }
+    return role instanceof FollowerReplica follower && follower.matchesLeader()
+        ? Math.min(highWatermark(), follower.view().uploadedEnd())
         : 0;
   }
 

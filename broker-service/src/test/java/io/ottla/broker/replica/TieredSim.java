@@ -292,7 +292,7 @@ final class TieredSim implements BrokerStates {
     }
 
     void deleteLocally() {
-      long limit = core.deletableEnd();
+      long limit = core.deletableEnd(0);
       RetentionPlan.ofLocal(log, limit, Batches.NOW + 1).apply(log, limit);
     }
 

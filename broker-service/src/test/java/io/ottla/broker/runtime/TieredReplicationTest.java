@@ -26,8 +26,8 @@ import io.ottla.common.metadata.settings.RemoteConfigs;
 import io.ottla.common.metadata.settings.TopicConfigs;
 import io.ottla.common.record.TransactionMarker;
 import io.ottla.common.wire.admin.CommitRemoteLogsRequest;
-import io.ottla.common.wire.admin.CommitRemoteLogsResponse.Result;
 import io.ottla.common.wire.admin.CommitRemoteLogsResponse;
+import io.ottla.common.wire.admin.CommitRemoteLogsResponse.Result;
 import io.ottla.common.wire.replica.FetchRequest;
 import io.ottla.common.wire.replica.ReplicaStatusResponse;
 import java.time.Duration;
@@ -38,6 +38,8 @@ import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** The replicas of a tiered partition. */
 class TieredReplicationTest extends TieredBrokers {
@@ -96,6 +98,34 @@ class TieredReplicationTest extends TieredBrokers {
     assertThat(Objects.requireNonNull(replica(1).core().leader()).maximalIsr()).contains(2);
     FetchRequest idle = Objects.requireNonNull(rounds(2, 1).next(nowMs));
     assertThat(send(1, idle, 0).join().header().partitions()).isEmpty();
+  }
+
+  private void writeAndUploadOneRecord() {
+    write((int) local(1).logEndOffset());
+    replica(1).flush();
+    upload(0, local(1).logEndOffset());
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void aNewReplicaCatchesUpAlthoughTheLeaderUploadsBetweenAnyTwoFetches(boolean leaderDeletes) {
+    stop(2);
+    changeIsr(id.topicId(), 1, 1);
+    upload(0, RECORDS);
+    addReplica(id.topicId(), 3);
+    for (int fetches = 0; local(3).sizeInBytes() == 0 || local(3).logEndOffset() < local(1).logEndOffset(); fetches++) {
+      assertThat(fetches).isLessThan(40);
+      writeAndUploadOneRecord();
+      if (leaderDeletes) {
+        retain(1);
+      }
+      run(STEP_MS);
+    }
+    assertThat(local(3).logStartOffset()).isGreaterThanOrEqualTo(RECORDS);
+    run(SETTLE_MS);
+    assertThat(Objects.requireNonNull(replica(1).core().leader()).maximalIsr()).contains(3);
+    retain(1);
+    assertThat(local(1).sizeInBytes()).as("the records that the leader has kept for the follower").isZero();
   }
 
   private void assertFollowerDeletesAndThenIdles() {
