@@ -101,8 +101,8 @@ public final class Benchmarks implements Callable<Integer> {
     if (exiting) {
       return;
     }
-    if (names.isEmpty() && workload.name().equals("tiered") && !TieredStorage.isAvailable()) {
-      System.err.println("Skipping tiered, because SeaweedFS (weed) is not on the PATH");
+    if (names.isEmpty() && workload.name().startsWith("tiered") && !TieredStorage.isAvailable()) {
+      System.err.println("Skipping " + workload.name() + ", because SeaweedFS (weed) is not on the PATH");
       return;
     }
     long start = System.nanoTime();

@@ -41,6 +41,7 @@ record Workload(String name, String description, Measurement measurement) {
       new Workload("http-groups", "The cost of a consumer group over HTTP", HttpReads::measure),
       new Workload("tails", "5,000 idle live tails", Tails::measure),
       new Workload("tiered", "Uploads and cold reads; needs SeaweedFS (weed) on the PATH", TieredStorage::measure),
+      new Workload("tiered-history", "The cost of a tenfold history; needs SeaweedFS too", TieredStorage::history),
       new Workload("partitions", "Controllers with 100,000 partitions", ScaleRun::measure));
 
   interface Measurement {

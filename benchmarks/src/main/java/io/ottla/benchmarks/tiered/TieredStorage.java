@@ -3,6 +3,7 @@ package io.ottla.benchmarks.tiered;
 import io.ottla.benchmarks.cluster.BenchmarkFailure;
 import io.ottla.benchmarks.cluster.HttpConnection;
 import io.ottla.benchmarks.cluster.OttlaCluster;
+import io.ottla.benchmarks.cluster.Processes;
 import io.ottla.benchmarks.cluster.Rate;
 import io.ottla.benchmarks.cluster.Topic;
 import io.ottla.benchmarks.cluster.Wait;
@@ -12,11 +13,13 @@ import io.ottla.benchmarks.harness.Trial;
 import io.ottla.benchmarks.load.HttpLoad;
 import io.ottla.benchmarks.report.Table;
 import io.ottla.cli.bench.BenchOptions.Shape;
+import io.ottla.cli.local.NodeSpec;
 import java.io.File;
 import java.io.IOException;
 import java.net.URI;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.Collections;
 import java.util.HashMap;
 import java.util.List;
@@ -24,25 +27,34 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.function.LongPredicate;
 import java.util.stream.Stream;
+import org.springframework.util.FileSystemUtils;
 
-/** Uploads and cold reads with a local SeaweedFS. Each topic has one partition, and segments of 64 MiB. */
+/** Tiered storage with a local SeaweedFS. Each topic has one partition, and segments of 64 MiB. */
 public final class TieredStorage {
   private static final int PORT_OFFSET = 110;
   private static final int MIB = 1 << 20;
   private static final int KB = 1_024;
   private static final int CACHE_MIB = 128;
+  private static final int TAIL_MIB = 16;
   private static final int RECORDS_PER_REQUEST = 100;
   private static final String ACCEPT_BATCHES = "Accept: application/vnd.kafka.records.v1+octet-stream";
 
   private final Lab lab;
   private final OttlaCluster cluster;
   private final ObjectServer server;
-  private final Table table = new Table("Workload", "Tiered", "Baseline", "Ratio");
+  private final Table table;
 
-  private TieredStorage(Lab lab, OttlaCluster cluster, ObjectServer server) {
+  private interface Measurements {
+    void run(TieredStorage storage) throws Exception;
+  }
+
+  private record Replacement(double leaderHeapMib, double seconds, double copiedMib) {}
+
+  private TieredStorage(Lab lab, OttlaCluster cluster, ObjectServer server, Table table) {
     this.lab = lab;
     this.cluster = cluster;
     this.server = server;
+    this.table = table;
   }
 
   public static boolean isAvailable() {
@@ -51,29 +63,85 @@ public final class TieredStorage {
   }
 
   public static Table measure(Lab lab) throws Exception {
+    return withCluster(lab, new Table("Workload", "Tiered", "Baseline", "Ratio"), storage -> {
+      storage.measureColdReads();
+      storage.measureProduce();
+    });
+  }
+
+  public static Table history(Lab lab) throws Exception {
+    return withCluster(lab, new Table("Workload", "Tenfold history", "Short history", "Ratio"),
+        TieredStorage::measureHistory);
+  }
+
+  private static Table withCluster(Lab lab, Table table, Measurements measurements) throws Exception {
     lab.stopClusters();
     try (ObjectServer server = new ObjectServer(lab.newDirectory("bucket"), lab.options().basePort() + PORT_OFFSET)) {
       Map<String, String> settings = new HashMap<>(server.settings());
       // The cache is smaller than the history, so each pass is cold. Uploads start as soon as they are due.
       settings.put("remote.storage.cache.bytes", Integer.toString(CACHE_MIB * MIB));
       settings.put("remote.log.manager.task.interval.ms", "500");
-      TieredStorage storage = new TieredStorage(lab, lab.newOttla(settings), server);
+      TieredStorage storage = new TieredStorage(lab, lab.newOttla(settings), server, table);
       storage.cluster.start();
-      storage.measureColdReads();
-      storage.measureProduce();
+      measurements.run(storage);
       lab.stopClusters();
-      return storage.table;
+      return table;
     }
   }
 
-  private void measureColdReads() throws Exception {
-    Topic topic =
-        create(Map.of("remote.storage.enable", "true", "local.retention.ms", "1", "file.delete.delay.ms", "0"));
-    long records = lab.options().size(5 * CACHE_MIB * MIB / KB);
-    long end = produce(topic, KB, sent -> sent < records);
+  private Topic createWithoutLocalRetention() {
+    return create(Map.of("remote.storage.enable", "true", "local.retention.ms", "1", "file.delete.delay.ms", "0"));
+  }
+
+  private long produceMib(Topic topic, int mib) {
+    long records = lab.options().size(mib * (MIB / KB));
+    return produce(topic, KB, sent -> sent < records);
+  }
+
+  private void moveToBucket(Topic topic) throws IOException {
     awaitUploads();
     File leaderData = cluster.nodeData(topic.leader()).toFile();
     Wait.until("the leader has deleted its uploaded segments", () -> logBytes(leaderData) < MIB);
+  }
+
+  /** The history only grows, so the two sides cannot alternate. */
+  private void measureHistory() throws Exception {
+    Topic topic = createWithoutLocalRetention();
+    List<List<Replacement>> sides = new ArrayList<>();
+    long end = 0;
+    for (int addedMib : List.of(CACHE_MIB, 9 * CACHE_MIB - TAIL_MIB)) {
+      end += produceMib(topic, addedMib);
+      moveToBucket(topic);
+      read(topic, end); // fills the leader's caches
+      end += produceMib(topic, TAIL_MIB);
+      sides.addFirst(
+          lab.<Replacement>alternate("Replace a broker", 0, List.of(_ -> replaceFollower(topic))).sides().getFirst());
+    }
+    Rounds<Replacement> rounds = new Rounds<>(sides);
+    table.compare("Live heap of the leader (MiB)", rounds.lowerIsBetter(Replacement::leaderHeapMib));
+    table.compare("Time until a replaced broker is in sync (s)", rounds.lowerIsBetter(Replacement::seconds));
+    table.compare("Records that it has copied (MiB)", rounds.lowerIsBetter(Replacement::copiedMib));
+  }
+
+  /** Restarts a follower with an empty disk. */
+  private Replacement replaceFollower(Topic topic) throws Exception {
+    int leader = topic.leader();
+    double heapMib = Processes.liveHeapMib(cluster.process(leader));
+    int follower = cluster.spec().brokers().stream().map(NodeSpec::id).filter(id -> id != leader).toList().getFirst();
+    cluster.kill(follower);
+    FileSystemUtils.deleteRecursively(cluster.nodeData(follower));
+    long start = System.nanoTime();
+    cluster.launch(follower);
+    cluster.awaitReady();
+    cluster.awaitInSync(List.of(topic.name()));
+    return new Replacement(heapMib, Wait.secondsSince(start),
+        logBytes(cluster.nodeData(follower).toFile()) / (double) MIB);
+  }
+
+  private void measureColdReads() throws Exception {
+    Topic topic = createWithoutLocalRetention();
+    long end = produceMib(topic, 5 * CACHE_MIB);
+    moveToBucket(topic);
     List<String> objects = server.logs();
     for (int latencyMs : List.of(0, 100)) {
       server.setLatencyMs(latencyMs);
