@@ -76,7 +76,7 @@ public final class NodeProcess {
   }
 
   /** Returns the prefix with which a command runs in a new session. It is empty if the system has no such program. */
-  static List<String> newSession() {
+  public static List<String> newSession() {
     return Files.isExecutable(Path.of("/usr/bin/setsid")) ? List.of("/usr/bin/setsid") : List.of();
   }
 

@@ -39,8 +39,8 @@ import org.junit.platform.commons.support.ReflectionSupport;
  */
 public final class CheckedRun {
   public static final int REPLICAS = 3;
-  /** The time after which a wait counts as a hang. */
-  public static final Duration DEADLINE = Duration.ofMinutes(3);
+  /** The time after which a wait counts as a hang. With saturated CPUs, a JVM alone can take minutes to start. */
+  public static final Duration DEADLINE = Duration.ofMinutes(5);
   /** How long a client retries a request. Consecutive faults can keep the cluster unavailable for minutes. */
   public static final Duration RETRY_DEADLINE = Duration.ofMinutes(10);
 
@@ -168,7 +168,8 @@ public final class CheckedRun {
 
   /** Waits until all nodes are ready and all replicas of the permanent and internal topics are in sync. */
   public void awaitHealthy() {
-    cluster.nodes().forEach(node -> await(node + " is ready", () -> cluster.internal().isReady(node)));
+    cluster.nodes().forEach(node -> await(() -> node + " is ready; its health is " + cluster.internal().health(node),
+        () -> cluster.internal().isReady(node)));
     Node broker = cluster.brokers().getFirst();
     List<String> internal =
         Waiting.until("the internal topics", DEADLINE, cluster.api(broker)::internalTopics, () -> "");
@@ -196,11 +197,15 @@ public final class CheckedRun {
 
   /** Changes a cluster setting. */
   public void configure(String name, String value) {
-    alterConfigs("/broker-configs:alter", name, value);
+    alterConfigs("/broker-configs:alter", Map.of(name, value));
   }
 
   public void configureTopic(String topic, String name, String value) {
-    alterConfigs("/topics/" + topic + "/configs:alter", name, value);
+    configureTopic(topic, Map.of(name, value));
+  }
+
+  public void configureTopic(String topic, Map<String, String> settings) {
+    alterConfigs("/topics/" + topic + "/configs:alter", settings);
   }
 
   /** Decommissions a stopped broker, and waits until it is unregistered. */
@@ -212,12 +217,13 @@ public final class CheckedRun {
   }
 
   /** The request is idempotent, so an unknown outcome is retried. */
-  private void alterConfigs(String path, String name, String value) {
+  private void alterConfigs(String path, Map<String, String> settings) {
     BrokerApi api = cluster.api(cluster.brokers().getFirst());
-    Map<String, ?> body = Map.of("data", List.of(Map.of("name", name, "value", value)));
+    Map<String, ?> body = Map.of("data",
+        settings.entrySet().stream().map(one -> Map.of("name", one.getKey(), "value", one.getValue())).toList());
     Supplier<Result> send =
         () -> cluster.clientHttp().send("POST", api.clusterUrl() + path, body, Map.of(), options.requestTimeout());
-    await(() -> name + " is set: " + Http.text(send.get()),
+    await(() -> settings + " is set: " + Http.text(send.get()),
         () -> send.get() instanceof Result.Responded(Reply reply) && reply.ok());
   }
 

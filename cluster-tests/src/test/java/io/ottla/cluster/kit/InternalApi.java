@@ -131,6 +131,11 @@ public final class InternalApi {
         STATUS_LIMIT) instanceof Result.Responded(Reply answer) && answer.status() == 200;
   }
 
+  /** Returns the results of all health checks, or why the node has not responded. */
+  public String health(Node node) {
+    return Http.text(http.get(node.managementUrl() + "/actuator/health", "application/json", CHANGE_LIMIT));
+  }
+
   /** Sends a request to create a topic to one controller, and does not follow a redirect to the active controller. */
   public TopicOutcome createTopic(Node controller, String name, int partitions, int replicationFactor, Duration limit) {
     CreateTopicRequest request = new CreateTopicRequest(name, partitions, replicationFactor, null, Map.of(), false);

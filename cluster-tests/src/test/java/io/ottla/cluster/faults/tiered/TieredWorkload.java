@@ -42,9 +42,8 @@ final class TieredWorkload implements Workload {
         "log.local.retention.ms", AGE_MS).forEach(run::configure);
     for (String topic : run.listTopics(run.cluster().brokers().getFirst())) {
       if (!topic.startsWith(RecordedTopics.TEMPORARY) && !run.isCompacted(topic)) {
-        Map.of("remote.storage.enable", "true", "segment.ms", topic.equals(TOPIC) ? AGE_MS : FLUSH_MS,
-            "file.delete.delay.ms", AGE_MS)
-            .forEach((name, value) -> run.configureTopic(topic, name, value));
+        run.configureTopic(topic, Map.of("remote.storage.enable", "true", "segment.ms",
+            topic.equals(TOPIC) ? AGE_MS : FLUSH_MS, "file.delete.delay.ms", AGE_MS));
       }
     }
     run.configureTopic(TOPIC, "remote.flush.ms", AGE_MS);

@@ -2,6 +2,7 @@ package io.ottla.cluster.kafka.clients;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.ottla.cli.local.NodeProcess;
 import io.ottla.cluster.faults.CheckedRun;
 import io.ottla.cluster.faults.Fault;
 import io.ottla.cluster.faults.FaultContext;
@@ -22,6 +23,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.function.BooleanSupplier;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 import org.apache.kafka.clients.consumer.ConsumerRecord;
 import org.apache.kafka.clients.consumer.KafkaConsumer;
 import org.apache.kafka.clients.producer.KafkaProducer;
@@ -115,9 +117,11 @@ final class StreamsWorkload implements Workload {
         "replication.factor=3", "statestore.cache.max.bytes=0", "group.instance.id=counter",
         "transaction.timeout.ms=20000", "max.block.ms=" + CheckedRun.RETRY_DEADLINE.toMillis()));
     context.account().kafkaSettings().forEach((name, value) -> arguments.add(name + "=" + value));
+    ProcessBuilder command = ClientPackage.KAFKA.java("WordCount", arguments.toArray(String[]::new));
+    // Linux divides the CPU time among process sessions. In this one, a hundred client threads would starve the JVM.
+    command.command(Stream.concat(NodeProcess.newSession().stream(), command.command().stream()).toList());
     try {
-      application = new ClientProcess("exactly-once-" + ++instances,
-          ClientPackage.KAFKA.java("WordCount", arguments.toArray(String[]::new)));
+      application = new ClientProcess("exactly-once-" + ++instances, command);
     } catch (IOException e) {
       throw new UncheckedIOException(e);
     }
