@@ -3,6 +3,7 @@ package io.ottla.broker.partition;
 import io.ottla.broker.log.LogClosedException;
 import io.ottla.broker.log.LogFailedException;
 import io.ottla.broker.log.PartitionLog;
+import io.ottla.broker.log.producer.ProducerCursor;
 import io.ottla.broker.replica.FollowerReplica;
 import io.ottla.broker.replica.FollowerStep;
 import io.ottla.broker.replica.IsrProposal;
@@ -19,7 +20,6 @@ import io.ottla.common.error.OttlaException;
 import io.ottla.common.id.TopicIdPartition;
 import io.ottla.common.metadata.remote.RemoteLog;
 import java.nio.ByteBuffer;
-import java.util.List;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Consumer;
 import java.util.function.LongPredicate;
@@ -114,12 +114,17 @@ public final class LocalReplica {
     return awaitsProducers && serves() ? applied : null;
   }
 
+  /** See {@link PartitionReplica#stageRemoteProducers}. The failure rules of the log apply. */
+  public ProducerCursor stageRemoteProducers(PartitionView awaited, ProducerCursor cursor, ByteBuffer page) {
+    return lock.call(() -> serves() ? core.stageRemoteProducers(awaited, cursor, page) : cursor);
+  }
+
   /** See {@link PartitionReplica#leadFromRemoteEnd}. If this method throws, the caller must retry. */
-  public boolean leadFromRemoteEnd(PartitionView awaited, @Nullable List<ByteBuffer> pages) {
+  public boolean leadFromRemoteEnd(PartitionView awaited, boolean staged) {
     return lock.call(() -> {
       PartitionView view = core.awaitingProducers();
       return view != null && view.state().leaderEpoch() >= Math.max(newestLeaderEpoch, deferredLeaderEpoch)
-          && apply(view, () -> core.leadFromRemoteEnd(awaited, pages, context.clock().millis())
+          && apply(view, () -> core.leadFromRemoteEnd(awaited, staged, context.clock().millis())
               ? Transition.BECAME_LEADER
               : Transition.IGNORED) == Transition.BECAME_LEADER;
     });

@@ -8,7 +8,6 @@ import io.ottla.broker.replica.ReplicaRole.IdleReplica;
 import io.ottla.broker.replica.port.ReplicaAlarms;
 import io.ottla.common.metadata.remote.RemoteLog;
 import java.nio.ByteBuffer;
-import java.util.List;
 import java.util.Objects;
 import java.util.function.LongConsumer;
 import org.jspecify.annotations.Nullable;
@@ -151,31 +150,36 @@ public final class PartitionReplica {
     return role instanceof IdleReplica(PartitionView view) && view.leader() == context.brokerId() ? view : null;
   }
 
+  private @Nullable PartitionView stillAwaiting(PartitionView awaited) {
+    PartitionView view = awaitingProducers();
+    return view != null && view.leaderEpoch() == awaited.leaderEpoch()
+        && Objects.equals(view.remote(), awaited.remote()) ? view : null;
+  }
+
+  /**
+   * Stages a page of the producer state at the remote end, unless the leader epoch or the remote end has changed.
+   *
+   * @param awaited the earlier result of {@link #awaitingProducers}
+   * @return the cursor of the next page
+   */
+  public ProducerCursor stageRemoteProducers(PartitionView awaited, ProducerCursor cursor, ByteBuffer page) {
+    return stillAwaiting(awaited) == null ? cursor : context.log().producers().stageProducers(cursor, page);
+  }
+
   /**
    * Resets the log to the remote end and starts to lead, unless the leader epoch or the remote end has changed.
    *
    * @param awaited the earlier result of {@link #awaitingProducers}
-   * @param pages the producer state at the remote end in the form of a transfer, or null if it is lost
+   * @param staged true if all pages of the producer state are staged, and false if the state is lost
    * @return whether this call has made the replica the leader
    */
-  public boolean leadFromRemoteEnd(PartitionView awaited, @Nullable List<ByteBuffer> pages, long nowMs) {
-    PartitionView view = awaitingProducers();
-    if (view == null || view.leaderEpoch() != awaited.leaderEpoch()
-        || !Objects.equals(view.remote(), awaited.remote())) {
+  public boolean leadFromRemoteEnd(PartitionView awaited, boolean staged, long nowMs) {
+    PartitionView view = stillAwaiting(awaited);
+    if (view == null) {
       return false;
     }
     ReplicaLog.Producers producers = context.log().producers();
-    lead(view, nowMs, end -> {
-      if (pages == null) {
-        producers.resetWithoutProducers(end, true);
-        return;
-      }
-      ProducerCursor cursor = ProducerCursor.first(end);
-      for (ByteBuffer page : pages) {
-        cursor = producers.stageProducers(cursor, page);
-      }
-      producers.resetWithStagedProducers(end);
-    });
+    lead(view, nowMs, staged ? producers::resetWithStagedProducers : end -> producers.resetWithoutProducers(end, true));
     return true;
   }
 

@@ -271,7 +271,11 @@ final class TieredSim implements BrokerStates {
       PartitionView awaited = core.awaitingProducers();
       if (awaited != null) {
         boolean lost = random.nextInt(4) == 0;
-        assertThat(core.leadFromRemoteEnd(awaited, lost ? null : uploadedState, 0)).isTrue();
+        ProducerCursor cursor = ProducerCursor.first(remote.endOffset());
+        for (ByteBuffer page : lost ? uploadedState.subList(0, 1) : uploadedState) {
+          cursor = core.stageRemoteProducers(awaited, cursor, page);
+        }
+        assertThat(core.leadFromRemoteEnd(awaited, !lost, 0)).isTrue();
         retriesFrom = lost ? remote.endOffset() : retriesFrom;
       }
     }

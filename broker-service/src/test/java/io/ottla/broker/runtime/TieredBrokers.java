@@ -7,6 +7,7 @@ import io.ottla.broker.partition.LocalReplica;
 import io.ottla.broker.partition.RetentionHolds;
 import io.ottla.broker.remote.bucket.MemoryBucket;
 import io.ottla.broker.remote.bucket.RateLimit;
+import io.ottla.broker.remote.format.Manifest;
 import io.ottla.broker.remote.status.RemoteStatus;
 import io.ottla.broker.remote.store.CheckpointGate;
 import io.ottla.broker.remote.store.Manifests;
@@ -29,6 +30,7 @@ import java.util.Objects;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.IntStream;
+import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.BeforeEach;
 
 /** Brokers with a tiered partition. The tests commit its remote log themselves, so the bucket is empty. */
@@ -76,9 +78,14 @@ abstract class TieredBrokers extends SteppedBrokers {
     publish();
   }
 
+  /** Lets an elected broker lead, although the bucket has no producer state. */
+  void acceptLossOfProducers(int broker) {
+    loadProducers(broker, null, true);
+  }
+
   /** Lets an elected broker load the producer state, and report its recovery if it then leads. */
-  void loadProducers(int broker) {
-    ProducerLoad.run(replica(broker), uploads, false);
+  void loadProducers(int broker, @Nullable Manifest adoptable, boolean lossAccepted) {
+    ProducerLoad.run(replica(broker), uploads, () -> adoptable, lossAccepted);
     if (replica(broker).leads() && state(id.topicId(), 0).leaderRecoveryState() == LeaderRecoveryState.RECOVERING) {
       log.add(new PartitionChange(id.topicId(), 0, null, null, null, null, null, null, null,
           LeaderRecoveryState.RECOVERED, null));

@@ -58,7 +58,7 @@ class TieredKeysTest extends TieredBrokers {
 
   private void electWithoutProducerState(int broker) {
     electUncleanly(broker);
-    loadProducers(broker);
+    acceptLossOfProducers(broker);
   }
 
   @Test
@@ -182,7 +182,7 @@ class TieredKeysTest extends TieredBrokers {
     log.add(new RemoteRecord.Topic(id.topicId(), RemoteTopic.Kind.TIERED, 2, 1, List.of()),
         new RemoteRecord.Log(id.topicId(), 0, new RemoteLog(2, "manifest", 7, 500, 0, 1)));
     publish();
-    loadProducers(1);
+    acceptLossOfProducers(1);
 
     assertRejectsRetry(2);
   }

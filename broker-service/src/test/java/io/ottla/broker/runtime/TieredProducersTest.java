@@ -13,7 +13,6 @@ import io.ottla.broker.remote.bucket.BucketException.Reason;
 import io.ottla.broker.remote.format.Manifest;
 import io.ottla.broker.remote.format.ObjectKeys;
 import io.ottla.broker.remote.format.ObjectMetaBuilder.Built;
-import io.ottla.broker.remote.upload.ProducerLoad;
 import io.ottla.common.error.ErrorCode;
 import io.ottla.common.id.TopicIdPartition;
 import io.ottla.common.metadata.ConfigResource;
@@ -56,6 +55,17 @@ class TieredProducersTest extends TieredBrokers {
     commit(uploads.manifests()
         .write(directory, 0, 0, 1, Manifest.empty(0).with(built.object(), built.meta().epochs()), () -> 0)
         .toLog(remote().generation()));
+  }
+
+  private void loadProducers(int broker) {
+    loadProducers(broker, null, false);
+  }
+
+  /** Makes the remote log unverified, as a quorum recovery does, and returns its manifest. */
+  private Manifest recoverQuorum() {
+    log.add(new RemoteRecord.Topic(id.topicId(), RemoteTopic.Kind.TIERED, log.end(), remote().generation(), List.of()));
+    electUncleanly(2);
+    return uploads.manifests().load(requireNonNull(remote().manifest()));
   }
 
   private CompletableFuture<AppendOutcome> produce(int sequence) {
@@ -135,22 +145,57 @@ class TieredProducersTest extends TieredBrokers {
   void anOperatorCanEndTheWaitForABucketThatIsDown() {
     electUncleanly(2);
     try (var _ = bucket.fail(Reason.UNAVAILABLE, _ -> true)) {
-      ProducerLoad.run(replica(2), uploads, true);
+      acceptLossOfProducers(2);
     }
     assertLeadsWithoutState();
   }
 
   @ParameterizedTest
   @ValueSource(booleans = {true, false})
-  void aLeaderWhoseStateIsMissingOrCorruptRejectsPossibleRetries(boolean missing) {
+  void aLeaderWhoseStateIsMissingOrCorruptWaitsUntilTheOperatorAcceptsTheLoss(boolean missing) {
     if (missing) {
       bucket.remove(stateKey);
     } else {
       bucket.corrupt(stateKey, bucket.bytes(stateKey).length - 20);
     }
     electUncleanly(2);
-    loadProducers(2);
+    assertThatThrownBy(() -> loadProducers(2)).hasMessageContaining(stateKey);
+    assertWaits();
+    acceptLossOfProducers(2);
     assertLeadsWithoutState();
+  }
+
+  @Test
+  void aRepairedStateReplacesThePagesOfAFailedLoad() {
+    byte[] state = bucket.bytes(stateKey).clone();
+    bucket.corrupt(stateKey, state.length - 20);
+    electUncleanly(2);
+    assertThatThrownBy(() -> loadProducers(2)).hasMessageContaining(stateKey);
+    bucket.store(stateKey, state);
+    loadProducers(2);
+    assertRecognizesRetriesAndAcceptsNewRequests();
+  }
+
+  @Test
+  void afterAQuorumRecoveryOnlyALaterUploadExcusesAMissingState() {
+    Built later = requireNonNull(uploads.uploader().upload(local(1), END, END + 1, Long.MAX_VALUE,
+        ObjectKeys.log(ObjectKeys.directory("cluster", id), END, 0, 1, 0)));
+    Manifest committed = recoverQuorum();
+    bucket.remove(stateKey);
+    assertThatThrownBy(() -> loadProducers(2, committed, false)).hasMessageContaining(stateKey);
+    assertWaits();
+
+    loadProducers(2, committed.with(later.object(), later.meta().epochs()), false);
+    assertThat(replica(2).awaitsAdoption()).isTrue();
+    assertThat(result(produce(0))).isEqualTo(ErrorCode.LEADER_NOT_AVAILABLE);
+  }
+
+  @Test
+  void afterAQuorumRecoveryTheStateIsFoundThroughTheSuccessorOfADeletedManifest() {
+    Manifest successor = recoverQuorum();
+    bucket.remove(requireNonNull(remote().manifest()));
+    loadProducers(2, successor, false);
+    assertThat(local(2).appender().duplicateOf(Batches.produced(startMs, 7, 0, 0, "v"))).isNotNull();
   }
 
   @Test

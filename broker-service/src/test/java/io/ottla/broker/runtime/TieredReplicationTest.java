@@ -197,7 +197,7 @@ class TieredReplicationTest extends TieredBrokers {
     stop(2);
     changeIsr(id.topicId(), 1, 1);
     start(1);
-    loadProducers(1);
+    acceptLossOfProducers(1);
 
     assertThat(local(1).logStartOffset()).isEqualTo(RECORDS + 5);
     assertThat(replica(1).snapshot()).isEqualTo(
@@ -287,7 +287,7 @@ class TieredReplicationTest extends TieredBrokers {
     log.add(new RemoteRecord.Log(id.topicId(), 0, new RemoteLog(generation, "adopted", 0, 30, 0, 1)),
         new PartitionChange(id.topicId(), 0, null, null, null, null, null, null, 1, null, null));
     publish();
-    loadProducers(1);
+    acceptLossOfProducers(1);
     CompletableFuture<AppendOutcome> appended = append(id.topicId(), 0);
     run(SETTLE_MS);
     assertThat(appended).isCompletedWithValue(new AppendOutcome.Ok(30, 1, 0));

@@ -31,9 +31,8 @@ public final class GuardExport {
   /** The last offered request of each such session. */
   private final Map<UUID, GuardEntry> offered = new HashMap<>();
   private @Nullable UUID lastSession;
-  private boolean omitted;
 
-  /** @param pages receives each page, and must not block, because the state is locked meanwhile */
+  /** @param pages receives each page while the state is locked, so it must not wait for the network */
   public GuardExport(GuardState state, long endOffset, Consumer<ByteBuffer> pages) {
     this.state = state;
     this.endOffset = endOffset;
@@ -59,11 +58,6 @@ public final class GuardExport {
         }
       }
     });
-  }
-
-  /** Replaces {@link #copy} for a state that is too large. A log that loads the pages has lost its keys. */
-  public void omit() {
-    omitted = true;
   }
 
   /** Returns whether a session may have a request before the end offset, and none is known. */
@@ -96,7 +90,7 @@ public final class GuardExport {
   public void finish() {
     offered.values().forEach(this::add);
     pages.accept(new SessionPage(page, Long.MAX_VALUE, state.newestMissingSessionMs(), state.newestMissingKeyMs(),
-        omitted || state.hasRecentlyLostKeys()).encode());
+        state.hasRecentlyLostKeys()).encode());
   }
 
   private void add(GuardEntry entry) {

@@ -2,16 +2,11 @@ package io.ottla.broker.remote.store;
 
 import io.ottla.broker.remote.bucket.Bucket;
 import io.ottla.broker.remote.bucket.BucketException;
-import io.ottla.broker.remote.bucket.Content;
 import io.ottla.broker.remote.format.RemoteObject;
-import java.io.ByteArrayInputStream;
 import java.io.DataInputStream;
 import java.io.EOFException;
 import java.io.IOException;
-import java.io.SequenceInputStream;
 import java.nio.ByteBuffer;
-import java.util.ArrayList;
-import java.util.Collections;
 import java.util.List;
 import java.util.function.Consumer;
 import java.util.zip.CRC32C;
@@ -28,22 +23,17 @@ final class ProducerSnapshotFormat {
   private ProducerSnapshotFormat() {
   }
 
-  /** The pages must be heap buffers, and are not copied. */
-  static Content encode(long endOffset, List<ByteBuffer> producers, List<ByteBuffer> sessions) {
-    List<ByteBuffer> parts = new ArrayList<>();
-    parts.add(ByteBuffer.allocate(Integer.BYTES + Long.BYTES).putInt(MAGIC).putLong(endOffset).flip());
-    for (List<ByteBuffer> pages : List.of(producers, sessions)) {
-      pages.forEach(page -> parts.addAll(List.of(prefixOf(page), page)));
-      parts.add(prefixOf(ByteBuffer.allocate(0)));
-    }
-    return Content.of(parts.stream().mapToLong(ByteBuffer::remaining).sum(),
-        () -> new SequenceInputStream(Collections.enumeration(parts.stream()
-            .map(part -> new ByteArrayInputStream(part.array(), part.arrayOffset() + part.position(), part.remaining()))
-            .toList())));
+  static void writeHeader(Spool out, long endOffset) {
+    out.add(ByteBuffer.allocate(Integer.BYTES + Long.BYTES).putInt(MAGIC).putLong(endOffset).flip());
   }
 
-  private static ByteBuffer prefixOf(ByteBuffer page) {
-    return ByteBuffer.allocate(2 * Integer.BYTES).putInt(page.remaining()).putInt(crc(page)).flip();
+  static void writePage(Spool out, ByteBuffer page) {
+    out.add(ByteBuffer.allocate(2 * Integer.BYTES).putInt(page.remaining()).putInt(crc(page)).flip());
+    out.add(page);
+  }
+
+  static void endList(Spool out) {
+    writePage(out, ByteBuffer.allocate(0));
   }
 
   /**
@@ -89,7 +79,7 @@ final class ProducerSnapshotFormat {
     }
   }
 
-  static BucketException corrupt(String key, String problem) {
+  private static BucketException corrupt(String key, String problem) {
     return new BucketException(BucketException.Reason.CORRUPT, "The object " + key + " is corrupt: " + problem + ".");
   }
 }

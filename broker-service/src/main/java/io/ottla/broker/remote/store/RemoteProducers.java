@@ -17,16 +17,13 @@ import java.util.List;
 import java.util.concurrent.Executor;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Stores and loads the snapshot of a partition's producers, idempotency keys and sessions at the end of a remote log.
- * Its pages have the encoding of the transfer to a follower. A snapshot is held in memory, so its size is limited, and
- * a broker holds only one large snapshot at a time. Thread-safe.
+ * Its pages have the encoding of the transfer to a follower. A broker holds only one large snapshot in memory at a
+ * time, and writes what exceeds a limit to a temporary file. Thread-safe.
  */
 public final class RemoteProducers {
-  private static final Logger LOG = LoggerFactory.getLogger(RemoteProducers.class);
   static final int MAX_BYTES = 16 << 20;
   private static final int SMALL_BYTES = 1 << 20;
   /** Below half of the smallest G1 region, so that a page or a slice is not a humongous allocation. */
@@ -46,8 +43,8 @@ public final class RemoteProducers {
   }
 
   /**
-   * Stores the snapshot at the end of the last uploaded object, unless the producers alone exceed the limit. It has no
-   * open transaction, because an upload ends at or below the last stable offset.
+   * Stores the snapshot at the end of the last uploaded object. It has no open transaction, because an upload ends at
+   * or below the last stable offset.
    *
    * @param locked runs an action that is serialized with the changes to the log
    * @param previous the last object before this upload, or null
@@ -55,45 +52,34 @@ public final class RemoteProducers {
    */
   public void upload(PartitionLog log, Executor locked, @Nullable RemoteObject previous, long from, RemoteObject last) {
     if (!tryUpload(log, locked, previous, from, last, Math.min(SMALL_BYTES, maxBytes))) {
-      memory.hold(maxBytes, () -> tryUpload(log, locked, previous, from, last, maxBytes));
+      memory.hold(maxBytes, () -> tryUpload(log, locked, previous, from, last, Long.MAX_VALUE));
     }
   }
 
   /** Returns false if the caller must retry with more memory. */
   private boolean tryUpload(PartitionLog log, Executor locked, @Nullable RemoteObject previous, long from,
-      RemoteObject last, int allowedBytes) {
-    List<ByteBuffer> producers = new ArrayList<>();
-    long bytes = 0;
-    ProducerCursor[] cursor = {ProducerCursor.first(last.endOffset())};
-    while (!cursor[0].isAtSessions() && bytes <= allowedBytes) {
-      locked.execute(() -> cursor[0] = log.producers().export(cursor[0], PAGE_BYTES, producers::add));
-      bytes += producers.getLast().remaining();
-    }
-    boolean fits = bytes + GuardExport.estimatedBytes(log.guards()) <= allowedBytes;
-    if (!fits && allowedBytes < maxBytes) {
-      return false;
-    }
-    if (bytes > allowedBytes) {
-      warnOfOmission(log, "producers, idempotency keys and sessions");
-      return true;
-    }
-    List<ByteBuffer> sessions = new ArrayList<>();
-    GuardExport guards = new GuardExport(log.guards(), last.endOffset(), sessions::add);
-    if (fits) {
+      RemoteObject last, long allowedBytes) {
+    try (Spool snapshot = new Spool(maxBytes)) {
+      ProducerSnapshotFormat.writeHeader(snapshot, last.endOffset());
+      ProducerCursor[] cursor = {ProducerCursor.first(last.endOffset())};
+      while (!cursor[0].isAtSessions()) {
+        List<ByteBuffer> pages = new ArrayList<>();
+        locked.execute(() -> cursor[0] = log.producers().export(cursor[0], PAGE_BYTES, pages::add));
+        pages.forEach(page -> ProducerSnapshotFormat.writePage(snapshot, page));
+        if (snapshot.length() + GuardExport.estimatedBytes(log.guards()) > allowedBytes) {
+          return false;
+        }
+      }
+      ProducerSnapshotFormat.endList(snapshot);
+      GuardExport guards =
+          new GuardExport(log.guards(), last.endOffset(), page -> ProducerSnapshotFormat.writePage(snapshot, page));
       guards.copy();
       findDisplacedRequests(guards, log, previous, from, last.endOffset());
-    } else {
-      warnOfOmission(log, "idempotency keys and sessions");
-      guards.omit();
+      guards.finish();
+      ProducerSnapshotFormat.endList(snapshot);
+      bucket.put(last.producersKey(), limit.limit(snapshot));
+      return true;
     }
-    guards.finish();
-    bucket.put(last.producersKey(), limit.limit(ProducerSnapshotFormat.encode(last.endOffset(), producers, sessions)));
-    return true;
-  }
-
-  private void warnOfOmission(PartitionLog log, String omitted) {
-    LOG.warn("event=producer_snapshot_too_large partition={} maxBytes={} effect=\"an unclean election can lose the "
-        + "{}\"", log.id(), maxBytes, omitted);
   }
 
   private void findDisplacedRequests(GuardExport guards, PartitionLog log, @Nullable RemoteObject previous, long from,
@@ -123,21 +109,11 @@ public final class RemoteProducers {
   }
 
   /**
-   * Passes the verified pages of the snapshot at the end of an object to the action, in the order of a transfer.
+   * Downloads the snapshot at the end of an object, and passes on each verified page in the order of a transfer.
    *
-   * @throws BucketException also for corrupt content
+   * @throws BucketException also for corrupt content, possibly after some pages
    */
-  public void load(RemoteObject last, Consumer<List<ByteBuffer>> action) {
-    String key = last.producersKey();
-    long size = bucket.list(key, false, null).entries().stream().findFirst()
-        .orElseThrow(() -> BucketException.missing(key)).size();
-    if (size > 2L * maxBytes) { // the writer only estimates the size of the keys
-      throw ProducerSnapshotFormat.corrupt(key, "it is too large");
-    }
-    memory.hold(size, () -> {
-      List<ByteBuffer> pages = new ArrayList<>();
-      ProducerSnapshotFormat.read(bucket, last, pages::add, pages::add);
-      action.accept(pages);
-    });
+  public void load(RemoteObject last, Consumer<ByteBuffer> pages) {
+    ProducerSnapshotFormat.read(bucket, last, pages, pages);
   }
 }

@@ -181,7 +181,7 @@ final class Adoption {
   }
 
   /** @param incomplete receives the key and the problem of each newer manifest */
-  private Manifests.@Nullable Stored findNewest(Tiering tiering, Map<String, String> incomplete) {
+  Manifests.@Nullable Stored findNewest(Tiering tiering, Map<String, String> incomplete) {
     RemoteLog remote = tiering.log();
     Manifests.Stored newest;
     try {

@@ -15,6 +15,7 @@ import io.ottla.common.metadata.remote.RemoteLog;
 import io.ottla.common.wire.admin.CommitRemoteLogsRequest;
 import io.ottla.common.wire.admin.CommitRemoteLogsRequest.Commit;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.Semaphore;
@@ -184,6 +185,14 @@ final class PartitionUploader {
     settled = remote;
     long dueEnd = dueEnd(leader, tiering, from);
     return dueEnd > from ? upload(leader, tiering, from, dueEnd) : null;
+  }
+
+  /** Returns the newest complete manifest in the bucket, or null if the partition is no longer tiered or has none. */
+  @Nullable
+  Manifest adoptableManifest() {
+    Tiering tiering = cluster.tiering(id);
+    Manifests.Stored newest = tiering == null ? null : adoption.findNewest(tiering, new HashMap<>());
+    return newest == null ? null : newest.manifest();
   }
 
   private @Nullable Attempt adopt(Leader leader, Tiering tiering) {

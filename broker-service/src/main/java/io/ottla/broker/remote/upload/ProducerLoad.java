@@ -1,7 +1,9 @@
 package io.ottla.broker.remote.upload;
 
+import io.ottla.broker.log.producer.ProducerCursor;
 import io.ottla.broker.partition.LocalReplica;
 import io.ottla.broker.remote.bucket.BucketException;
+import io.ottla.broker.remote.format.Manifest;
 import io.ottla.broker.remote.format.ObjectKeys;
 import io.ottla.broker.remote.format.RemoteObject;
 import io.ottla.broker.remote.status.RemoteStatus.Counter;
@@ -9,6 +11,8 @@ import io.ottla.broker.remote.store.Manifests;
 import io.ottla.broker.replica.PartitionView;
 import io.ottla.common.metadata.remote.RemoteLog;
 import java.util.Objects;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -20,44 +24,64 @@ public final class ProducerLoad {
   }
 
   /**
-   * Does nothing unless the replica waits. If the bucket has lost the state, the replica leads without it.
+   * Does nothing unless the replica waits.
    *
-   * @param lossAccepted whether the replica also leads without the state after any other failure of the bucket
+   * @param adoptable returns the manifest that an unverified log will adopt, or null if there is none
+   * @param lossAccepted whether the replica leads without the state if the state is lost or the bucket fails
    * @throws BucketException if the replica still waits, and the caller must retry
    */
-  public static void run(LocalReplica replica, UploadContext context, boolean lossAccepted) {
+  public static void run(LocalReplica replica, UploadContext context, Supplier<@Nullable Manifest> adoptable,
+      boolean lossAccepted) {
     PartitionView view = replica.awaitingProducers();
     if (view == null) {
       return;
     }
     try {
-      RemoteObject last = lastObject(Objects.requireNonNull(view.remote()), context.manifests());
-      if (ObjectKeys.require(last.key(), ObjectKeys.Type.LOG).partition().equals(replica.id())) {
-        context.uploader().producers().load(last, pages -> replica.leadFromRemoteEnd(view, pages));
-      } else {
-        // Keys and sessions are scoped to the topic id, so those of a restore's source would match new requests.
-        replica.leadFromRemoteEnd(view, null);
-      }
+      replica.leadFromRemoteEnd(view, stage(replica, view, context, adoptable));
     } catch (BucketException e) {
-      if (!Manifests.isLost(e) && !lossAccepted) {
+      if (Manifests.isLost(e)) {
+        context.status().add(Counter.CORRUPT_OBJECTS, 1);
+      }
+      if (!lossAccepted) {
         throw e;
       }
-      if (replica.leadFromRemoteEnd(view, null)) {
-        // A commit that a quorum recovery has lost may have superseded the state. The adoption then finds a newer one.
-        context.status().add(Counter.CORRUPT_OBJECTS, Manifests.isLost(e) && view.remoteVerified() ? 1 : 0);
+      if (replica.leadFromRemoteEnd(view, false)) {
         LOG.warn("event=remote_producers_lost partition={} topic={} reason=\"{}\" effect=\"the leader does not "
             + "recognize the retries of uploaded records\"", replica.id(), replica.topic(), e.getMessage());
       }
     }
   }
 
-  private static RemoteObject lastObject(RemoteLog remote, Manifests manifests) {
-    RemoteObject last =
-        manifests.objectAt(manifests.load(Objects.requireNonNull(remote.manifest())), remote.endOffset() - 1);
-    if (last == null || last.endOffset() != remote.endOffset()) {
-      throw new BucketException(BucketException.Reason.CORRUPT,
-          "The manifest " + remote.manifest() + " does not end at offset " + remote.endOffset() + ".");
+  /** Stages the state, or returns false if the replica does not need it. */
+  private static boolean stage(LocalReplica replica, PartitionView view, UploadContext context,
+      Supplier<@Nullable Manifest> adoptable) {
+    RemoteLog remote = Objects.requireNonNull(view.remote());
+    try {
+      return stageFrom(context.manifests().load(Objects.requireNonNull(remote.manifest())), replica, view, context);
+    } catch (BucketException e) {
+      // A commit that a quorum recovery has lost may have superseded the manifest or the state.
+      Manifest newest = Manifests.isLost(e) && !view.remoteVerified() ? adoptable.get() : null;
+      if (newest == null) {
+        throw e;
+      }
+      // The leader accepts no writes before the adoption, which then makes it load the state at the new end.
+      boolean superseded = newest.endOffset() > remote.endOffset() || newest.startOffset() >= remote.endOffset();
+      return !superseded && stageFrom(newest, replica, view, context);
     }
-    return last;
+  }
+
+  private static boolean stageFrom(Manifest manifest, LocalReplica replica, PartitionView view, UploadContext context) {
+    long end = Objects.requireNonNull(view.remote()).endOffset();
+    RemoteObject last = context.manifests().objectAt(manifest, end - 1);
+    if (last == null || last.endOffset() != end) {
+      throw new BucketException(BucketException.Reason.CORRUPT,
+          "The manifest of " + replica.id() + " does not end at offset " + end + ".");
+    }
+    if (!ObjectKeys.require(last.key(), ObjectKeys.Type.LOG).partition().equals(replica.id())) {
+      return false; // keys and sessions are scoped to the topic id, so a restore's source would match new requests
+    }
+    ProducerCursor[] cursor = {ProducerCursor.first(end)};
+    context.uploader().producers().load(last, page -> cursor[0] = replica.stageRemoteProducers(view, cursor[0], page));
+    return true;
   }
 }

@@ -293,7 +293,7 @@ public final class RemoteUploads implements RemoteTask, AutoCloseable {
     private @Nullable Commit prepare() {
       try {
         if (replica.awaitingProducers() != null && !replica.dir().isHung()) {
-          ProducerLoad.run(replica, context, isLossAccepted());
+          ProducerLoad.run(replica, context, uploader::adoptableManifest, isLossAccepted());
         }
         Commit commit = uploader.prepare();
         if (commit == null) {

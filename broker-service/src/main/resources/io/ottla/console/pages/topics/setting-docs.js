@@ -199,7 +199,7 @@ export const SETTING_DOCS = {
     choices: ["true", "false"],
   },
   "remote.recovery.accept.loss": {
-    description: "Whether writes, unclean elections and the end of a quorum recovery proceed before the topic is compared with the bucket, which can lose uploaded records, and whether a new leader starts without its producer state if the bucket is unavailable. Each recovery resets this setting.",
+    description: "Whether writes, unclean elections and the end of a quorum recovery proceed before the topic is compared with the bucket, which can lose uploaded records, and whether a new leader starts without its producer state if it cannot load that state. Each recovery resets this setting.",
     values: "true or false",
     choices: ["true", "false"],
   },

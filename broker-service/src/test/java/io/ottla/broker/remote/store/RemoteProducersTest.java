@@ -33,6 +33,8 @@ import java.util.UUID;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 class RemoteProducersTest {
   private static final TopicIdPartition ID = new TopicIdPartition(new UUID(1, 2), 0);
@@ -84,14 +86,10 @@ class RemoteProducersTest {
 
   private PartitionLog load(RemoteObject object) {
     PartitionLog loaded = newLog();
-    producers.load(object, pages -> {
-      ProducerCursor cursor = ProducerCursor.first(object.endOffset());
-      for (ByteBuffer page : pages) {
-        cursor = loaded.producers().stageProducers(cursor, page);
-      }
-      assertThat(cursor.endsPass()).isTrue();
-      loaded.producers().resetWithStagedProducers(object.endOffset());
-    });
+    ProducerCursor[] cursor = {ProducerCursor.first(object.endOffset())};
+    producers.load(object, page -> cursor[0] = loaded.producers().stageProducers(cursor[0], page));
+    assertThat(cursor[0].endsPass()).isTrue();
+    loaded.producers().resetWithStagedProducers(object.endOffset());
     return loaded;
   }
 
@@ -165,8 +163,10 @@ class RemoteProducersTest {
     assertThat(entry.lastSequence()).isEqualTo(1);
   }
 
-  @Test
-  void aLargeStateWithEvictedProducersTakesSeveralPages() {
+  @ParameterizedTest
+  @ValueSource(ints = {RemoteProducers.MAX_BYTES, 1 << 20, 1_000})
+  void aLargeStateWithEvictedProducersIsCompleteWhateverPartFitsInMemory(int memoryBytes) {
+    producers = new RemoteProducers(bucket, RateLimit.NONE, memoryBytes);
     int count = 11_000;
     IntStream.range(0, count).forEach(number -> append(batch(number, 0)));
     log.producers().evict(Long.MAX_VALUE);
@@ -178,21 +178,6 @@ class RemoteProducersTest {
     assertThat(IntStream.range(0, count))
         .allMatch(number -> loaded.guards().match(key(number), 1) instanceof GuardMatch.Duplicate
             && (number % 97 != 0 || loaded.appender().duplicateOf(batch(number, 0)) != null));
-  }
-
-  @Test
-  void aStateAboveTheLimitOmitsTheKeysFirstAndReportsThemAsLost() {
-    producers = new RemoteProducers(bucket, RateLimit.NONE, 1_000);
-    append(batch(0, 0));
-    IntStream.range(0, 50).forEach(number -> append(key(number)));
-    RemoteObject first = upload(null, 51);
-    PartitionLog loaded = load(first);
-    assertThat(loaded.appender().duplicateOf(batch(0, 0))).isNotNull();
-    assertThatThrownBy(() -> loaded.guards().admit(session(1, 0))).hasMessageContaining("has lost idempotency keys");
-
-    IntStream.range(1, 50).forEach(number -> append(batch(number, 0)));
-    upload(first, 100);
-    assertThat(bucket.keys()).containsExactly(first.producersKey());
   }
 
   @Test

@@ -52,7 +52,7 @@ public final class RemoteConfigs {
         ConfigKey.flag(ACCEPT_LOSS, ACCEPT_LOSS,
             "Whether writes, unclean elections and the end of a quorum recovery proceed before the topic is compared "
                 + "with the bucket, which can lose uploaded records, and whether a new leader starts without its "
-                + "producer state if the bucket is unavailable. Each recovery resets this setting."),
+                + "producer state if it cannot load that state. Each recovery resets this setting."),
         ConfigKey.number(FLUSH_MS, "log.remote.flush.ms", 3_600_000, 1, MAX, "milliseconds",
             "How long a stable record may wait for its upload or copy. A restore loses about this much."),
         ConfigKey.number(LOCAL_RETENTION_BYTES, "log.local.retention.bytes", SAME_AS_RETENTION, SAME_AS_RETENTION, MAX,
