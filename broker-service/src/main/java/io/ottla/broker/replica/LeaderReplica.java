@@ -194,7 +194,7 @@ public non-sealed class LeaderReplica implements ReplicaRole {
           + context.log().logStartOffset());
     }
     recordProgress(fetch, nowMs);
-    leases.onFetch(fetch.brokerId(), fetch.fetchOffset());
+    leases.onFetch(fetch.brokerId(), fetch.fetchOffset(), context.log().logEndOffset() - fetch.fetchOffset(), nowMs);
     return new Serve(fetch.fetchOffset());
   }
 
