@@ -11,11 +11,10 @@ import com.tngtech.archunit.lang.ArchRule;
 /** The broker's rules for single classes and libraries. {@code PackageRulesTest} has the rules between packages. */
 @AnalyzeClasses(packages = "io.ottla.broker", importOptions = ImportOption.DoNotIncludeTests.class)
 final class ArchitectureTest {
-  /** Temporary files have their own file access, because their failures must not take a log directory offline. */
+  /** The chunk cache has its own file access, because its failures must not take a log directory offline. */
   @ArchTest
   static final ArchRule ONLY_STORAGE_OPENS_FILES = noClasses().that()
       .resideOutsideOfPackage("io.ottla.broker.storage..").and()
-      .doNotHaveFullyQualifiedName("io.ottla.broker.remote.store.Spool").and()
       .doNotHaveFullyQualifiedName("io.ottla.broker.remote.read.ChunkFiles").should().dependOnClassesThat()
       .belongToAnyOf(java.nio.channels.FileChannel.class, java.nio.file.Files.class, java.io.RandomAccessFile.class,
           java.io.FileInputStream.class, java.io.FileOutputStream.class);

@@ -120,7 +120,7 @@ public final class TieredStorage {
     Rounds<Replacement> rounds = new Rounds<>(sides);
     table.compare("Live heap of the leader (MiB)", rounds.lowerIsBetter(Replacement::leaderHeapMib));
     table.compare("Time until a replaced broker is in sync (s)", rounds.lowerIsBetter(Replacement::seconds));
-    table.compare("Records that it has copied (MiB)", rounds.lowerIsBetter(Replacement::copiedMib));
+    table.compare("Records that the broker has copied (MiB)", rounds.lowerIsBetter(Replacement::copiedMib));
   }
 
   /** Restarts a follower with an empty disk. */

@@ -183,6 +183,7 @@ class TieredProducersTest extends TieredBrokers {
     Manifest committed = recoverQuorum();
     bucket.remove(stateKey);
     assertThatThrownBy(() -> loadProducers(2, committed, false)).hasMessageContaining(stateKey);
+    assertThatThrownBy(() -> loadProducers(2, Manifest.empty(END + 1), false)).isInstanceOf(BucketException.class);
     assertWaits();
 
     loadProducers(2, committed.with(later.object(), later.meta().epochs()), false);

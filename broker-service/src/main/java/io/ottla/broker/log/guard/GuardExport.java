@@ -32,7 +32,7 @@ public final class GuardExport {
   private final Map<UUID, GuardEntry> offered = new HashMap<>();
   private @Nullable UUID lastSession;
 
-  /** @param pages receives each page while the state is locked, so it must not wait for the network */
+  /** @param pages receives each page, and must not block, because the state is locked meanwhile */
   public GuardExport(GuardState state, long endOffset, Consumer<ByteBuffer> pages) {
     this.state = state;
     this.endOffset = endOffset;

@@ -2,6 +2,7 @@ package io.ottla.broker.remote.store;
 
 import io.ottla.broker.remote.bucket.Bucket;
 import io.ottla.broker.remote.bucket.BucketException;
+import io.ottla.broker.remote.bucket.Content;
 import io.ottla.broker.remote.format.RemoteObject;
 import java.io.DataInputStream;
 import java.io.EOFException;
@@ -9,31 +10,45 @@ import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.List;
 import java.util.function.Consumer;
+import java.util.stream.Stream;
 import java.util.zip.CRC32C;
 
 /**
  * The framing of a {@code .producers} object: a header with the end offset, the pages of the producers, and the pages
  * of the keys and sessions. Each page follows its length and its CRC32C, and an empty page ends each of the two lists.
+ * Padding may follow.
  */
 final class ProducerSnapshotFormat {
   /** "OTP" and the version. */
   private static final int MAGIC = 0x4F545001;
+  private static final int PREFIX_BYTES = 2 * Integer.BYTES;
   private static final int MAX_PAGE_BYTES = 1 << 20;
 
   private ProducerSnapshotFormat() {
   }
 
-  static void writeHeader(Spool out, long endOffset) {
-    out.add(ByteBuffer.allocate(Integer.BYTES + Long.BYTES).putInt(MAGIC).putLong(endOffset).flip());
+  /** Returns the bytes that a page takes in the object. */
+  static long sizeOf(ByteBuffer page) {
+    return (long) PREFIX_BYTES + page.remaining();
   }
 
-  static void writePage(Spool out, ByteBuffer page) {
-    out.add(ByteBuffer.allocate(2 * Integer.BYTES).putInt(page.remaining()).putInt(crc(page)).flip());
-    out.add(page);
+  /**
+   * Returns content that takes each page of the producers only when it needs that page.
+   *
+   * @param producerBytes an upper bound of the {@linkplain #sizeOf size} of those pages
+   */
+  static Content encode(long endOffset, Stream<ByteBuffer> producers, long producerBytes, List<ByteBuffer> sessions) {
+    ByteBuffer header = ByteBuffer.allocate(Integer.BYTES + Long.BYTES).putInt(MAGIC).putLong(endOffset).flip();
+    long length = header.remaining() + producerBytes
+        + sessions.stream().mapToLong(ProducerSnapshotFormat::sizeOf).sum() + 2 * PREFIX_BYTES;
+    return new PaddedContent(
+        Stream.concat(Stream.of(header), Stream.concat(framed(producers), framed(sessions.stream()))).iterator(),
+        length);
   }
 
-  static void endList(Spool out) {
-    writePage(out, ByteBuffer.allocate(0));
+  private static Stream<ByteBuffer> framed(Stream<ByteBuffer> pages) {
+    return Stream.concat(pages, Stream.of(ByteBuffer.allocate(0))).flatMap(
+        page -> Stream.of(ByteBuffer.allocate(PREFIX_BYTES).putInt(page.remaining()).putInt(crc(page)).flip(), page));
   }
 
   /**

@@ -16,12 +16,15 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.Executor;
 import java.util.function.Consumer;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
  * Stores and loads the snapshot of a partition's producers, idempotency keys and sessions at the end of a remote log.
  * Its pages have the encoding of the transfer to a follower. A broker holds only one large snapshot in memory at a
- * time, and writes what exceeds a limit to a temporary file. Thread-safe.
+ * time. Its keys and sessions are a copy of a state that the heap plan bounds. Evicted producers have no such bound, so
+ * those beyond a limit are streamed. An upload needs no disk space, because it may have to free a full disk.
+ * Thread-safe.
  */
 public final class RemoteProducers {
   static final int MAX_BYTES = 16 << 20;
@@ -34,6 +37,8 @@ public final class RemoteProducers {
   private final int maxBytes;
   /** Separate from the memory of the uploads, which a PUT takes while it holds this. */
   private final TransferMemory memory;
+
+  private record Page(ByteBuffer bytes, ProducerCursor next) {}
 
   RemoteProducers(Bucket bucket, RateLimit limit, int maxBytes) {
     this.bucket = bucket;
@@ -52,34 +57,54 @@ public final class RemoteProducers {
    */
   public void upload(PartitionLog log, Executor locked, @Nullable RemoteObject previous, long from, RemoteObject last) {
     if (!tryUpload(log, locked, previous, from, last, Math.min(SMALL_BYTES, maxBytes))) {
-      memory.hold(maxBytes, () -> tryUpload(log, locked, previous, from, last, Long.MAX_VALUE));
+      memory.hold(maxBytes, () -> tryUpload(log, locked, previous, from, last, maxBytes));
     }
   }
 
   /** Returns false if the caller must retry with more memory. */
   private boolean tryUpload(PartitionLog log, Executor locked, @Nullable RemoteObject previous, long from,
-      RemoteObject last, long allowedBytes) {
-    try (Spool snapshot = new Spool(maxBytes)) {
-      ProducerSnapshotFormat.writeHeader(snapshot, last.endOffset());
-      ProducerCursor[] cursor = {ProducerCursor.first(last.endOffset())};
-      while (!cursor[0].isAtSessions()) {
-        List<ByteBuffer> pages = new ArrayList<>();
-        locked.execute(() -> cursor[0] = log.producers().export(cursor[0], PAGE_BYTES, pages::add));
-        pages.forEach(page -> ProducerSnapshotFormat.writePage(snapshot, page));
-        if (snapshot.length() + GuardExport.estimatedBytes(log.guards()) > allowedBytes) {
-          return false;
-        }
-      }
-      ProducerSnapshotFormat.endList(snapshot);
-      GuardExport guards =
-          new GuardExport(log.guards(), last.endOffset(), page -> ProducerSnapshotFormat.writePage(snapshot, page));
-      guards.copy();
-      findDisplacedRequests(guards, log, previous, from, last.endOffset());
-      guards.finish();
-      ProducerSnapshotFormat.endList(snapshot);
-      bucket.put(last.producersKey(), limit.limit(snapshot));
-      return true;
+      RemoteObject last, int allowedBytes) {
+    List<ByteBuffer> held = new ArrayList<>();
+    long bytes = 0;
+    ProducerCursor cursor = ProducerCursor.first(last.endOffset());
+    while (!cursor.isAtSessions() && bytes <= allowedBytes) {
+      Page page = export(log, locked, cursor);
+      held.add(page.bytes());
+      bytes += ProducerSnapshotFormat.sizeOf(page.bytes());
+      cursor = page.next();
     }
+    if (bytes + GuardExport.estimatedBytes(log.guards()) > allowedBytes && allowedBytes < maxBytes) {
+      return false;
+    }
+    if (!cursor.isAtSessions()) {
+      bytes += pagesFrom(log, locked, cursor).mapToLong(ProducerSnapshotFormat::sizeOf).sum();
+      bytes += bytes / 8; // the state can grow before the upload reads it again
+    }
+    List<ByteBuffer> sessions = new ArrayList<>();
+    GuardExport guards = new GuardExport(log.guards(), last.endOffset(), sessions::add);
+    guards.copy();
+    findDisplacedRequests(guards, log, previous, from, last.endOffset());
+    guards.finish();
+    bucket.put(last.producersKey(), limit.limit(ProducerSnapshotFormat.encode(last.endOffset(),
+        Stream.concat(held.stream(), pagesFrom(log, locked, cursor)), bytes, sessions)));
+    return true;
+  }
+
+  /** Returns an empty page after the last producer. */
+  private static Page export(PartitionLog log, Executor locked, ProducerCursor cursor) {
+    if (cursor.isAtSessions()) {
+      return new Page(ByteBuffer.allocate(0), cursor);
+    }
+    List<ByteBuffer> pages = new ArrayList<>();
+    ProducerCursor[] next = {cursor};
+    locked.execute(() -> next[0] = log.producers().export(cursor, PAGE_BYTES, pages::add));
+    return new Page(pages.getFirst(), next[0]);
+  }
+
+  /** Returns the remaining pages of the producers, and reads each one only when the stream reaches it. */
+  private static Stream<ByteBuffer> pagesFrom(PartitionLog log, Executor locked, ProducerCursor cursor) {
+    return Stream.iterate(export(log, locked, cursor), page -> page.bytes().hasRemaining(),
+        page -> export(log, locked, page.next())).map(Page::bytes);
   }
 
   private void findDisplacedRequests(GuardExport guards, PartitionLog log, @Nullable RemoteObject previous, long from,

@@ -65,7 +65,7 @@ public final class ProducerLoad {
         throw e;
       }
       // The leader accepts no writes before the adoption, which then makes it load the state at the new end.
-      boolean superseded = newest.endOffset() > remote.endOffset() || newest.startOffset() >= remote.endOffset();
+      boolean superseded = newest.endOffset() > remote.endOffset() && newest.startOffset() < newest.endOffset();
       return !superseded && stageFrom(newest, replica, view, context);
     }
   }

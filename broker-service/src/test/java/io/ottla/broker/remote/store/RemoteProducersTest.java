@@ -30,7 +30,9 @@ import java.nio.ByteBuffer;
 import java.util.Arrays;
 import java.util.List;
 import java.util.UUID;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -178,6 +180,14 @@ class RemoteProducersTest {
     assertThat(IntStream.range(0, count))
         .allMatch(number -> loaded.guards().match(key(number), 1) instanceof GuardMatch.Duplicate
             && (number % 97 != 0 || loaded.appender().duplicateOf(batch(number, 0)) != null));
+  }
+
+  @Test
+  void theEncodingTakesOnePageAtATime() throws IOException {
+    AtomicInteger taken = new AtomicInteger();
+    Stream<ByteBuffer> pages = Stream.generate(() -> ByteBuffer.allocate(1_000 + taken.incrementAndGet())).limit(100);
+    assertThat(ProducerSnapshotFormat.encode(1, pages, 1 << 20, List.of()).open().readNBytes(2_500)).hasSize(2_500);
+    assertThat(taken).hasValue(3);
   }
 
   @Test
