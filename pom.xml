@@ -94,7 +94,7 @@
 
     <formatter.config>${maven.multiModuleProjectDirectory}/build-config/eclipse-formatter.xml</formatter.config>
     <!-- The JUnit tag expressions and simulation seeds of the default build. The profiles override them. -->
-    <rotating.tags>group-1 | group-2 | group-3 | group-4 | group-5 | group-6 | group-7 | group-8 | group-9 | group-10 | group-11</rotating.tags>
+    <rotating.tags>group-1 | group-2 | group-3 | group-4 | group-5 | group-6 | group-7 | group-8 | group-9 | group-10 | group-11 | group-12</rotating.tags>
     <unit.tags>!(extended | faults | ${rotating.tags})</unit.tags>
     <it.tags>smoke</it.tags>
     <ottla.sim.seeds>10</ottla.sim.seeds>
@@ -104,6 +104,8 @@
     <check.excludes>**/*ArchitectureTest.java</check.excludes>
     <java.lints>-Xlint:all,-processing,-serial,-classfile,-this-escape</java.lints>
     <lint.compiler.level>1</lint.compiler.level>
+    <!-- A regular expression for the source directories that Error Prone and NullAway skip. -->
+    <lint.skipped>none</lint.skipped>
     <argLine/>
     <!-- Most test runs are too short to benefit from the optimising JIT compiler. -->
     <test.compiler.level>1</test.compiler.level>
@@ -473,7 +475,7 @@
                   <arg>${java.lints}</arg>
                   <arg>-Werror</arg>
                   <arg>-XDaddTypeAnnotationsToSymbol=true</arg>
-                  <arg>-Xplugin:ErrorProne -XepExcludedPaths:.*/generated-.*/.* -XepOpt:NullAway:AnnotatedPackages=io.ottla -XepOpt:NullAway:JSpecifyMode=true -XepOpt:NullAway:HandleTestAssertionLibraries=true -XepOpt:NullAway:ExcludedFieldAnnotations=org.junit.jupiter.api.io.TempDir -Xep:NullAway:ERROR -Xep:RemoveUnusedImports:WARN -Xep:UnusedVariable:OFF -Xep:MissingSummary:OFF -Xep:InvalidBlockTag:OFF -Xep:EqualsGetClass:OFF -Xep:StringSplitter:OFF -Xep:FutureReturnValueIgnored:OFF -Xep:CanIgnoreReturnValueSuggester:OFF -Xep:ArrayRecordComponent:OFF -Xep:StringConcatToTextBlock:OFF -Xep:EffectivelyPrivate:OFF -Xep:AvoidCommonTypeNames:OFF -Xep:LongDoubleConversion:OFF -Xep:StatementSwitchToExpressionSwitch:OFF -Xep:ThreadPriorityCheck:OFF</arg>
+                  <arg>-Xplugin:ErrorProne -XepExcludedPaths:.*/generated-.*/.*|.*/(${lint.skipped})/[^/]* -XepOpt:NullAway:AnnotatedPackages=io.ottla -XepOpt:NullAway:JSpecifyMode=true -XepOpt:NullAway:HandleTestAssertionLibraries=true -XepOpt:NullAway:ExcludedFieldAnnotations=org.junit.jupiter.api.io.TempDir -Xep:NullAway:ERROR -Xep:RemoveUnusedImports:WARN -Xep:UnusedVariable:OFF -Xep:MissingSummary:OFF -Xep:InvalidBlockTag:OFF -Xep:EqualsGetClass:OFF -Xep:StringSplitter:OFF -Xep:FutureReturnValueIgnored:OFF -Xep:CanIgnoreReturnValueSuggester:OFF -Xep:ArrayRecordComponent:OFF -Xep:StringConcatToTextBlock:OFF -Xep:EffectivelyPrivate:OFF -Xep:AvoidCommonTypeNames:OFF -Xep:LongDoubleConversion:OFF -Xep:StatementSwitchToExpressionSwitch:OFF -Xep:ThreadPriorityCheck:OFF</arg>
                   <arg>-J--add-exports=jdk.compiler/com.sun.tools.javac.api=ALL-UNNAMED</arg>
                   <arg>-J--add-exports=jdk.compiler/com.sun.tools.javac.file=ALL-UNNAMED</arg>
                   <arg>-J--add-exports=jdk.compiler/com.sun.tools.javac.main=ALL-UNNAMED</arg>
