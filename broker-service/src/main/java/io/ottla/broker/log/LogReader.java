@@ -1,5 +1,6 @@
 package io.ottla.broker.log;
 
+import io.ottla.broker.log.producer.ProducerBatch;
 import io.ottla.broker.log.producer.ProducerTracker;
 import io.ottla.broker.log.segment.BatchWalk;
 import io.ottla.broker.log.segment.LogView;
@@ -8,6 +9,7 @@ import io.ottla.common.error.ErrorCode;
 import io.ottla.common.error.OttlaException;
 import io.ottla.common.record.AbortedTransaction;
 import io.ottla.common.record.MalformedBatchException;
+import io.ottla.common.record.ProducerHeader;
 import io.ottla.common.record.RecordBatches;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -15,6 +17,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.function.Predicate;
 import java.util.zip.CRC32C;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Reads the local segments of a {@link PartitionLog} by offset or timestamp, and the aborted transactions in them. A
@@ -110,6 +113,12 @@ public final class LogReader {
   public Optional<OffsetAtTimestamp> offsetForTimestamp(long timestamp, long upTo) {
     return segments.reading("cannot look up timestamp " + timestamp,
         snapshot -> TimestampSearch.find(snapshot, timestamp, upTo, segments.config().budget().searches()));
+  }
+
+  /** Returns the batch with the header's producer and sequences, or null if there is none shortly before the offset. */
+  public @Nullable ProducerBatch batchBefore(long offset, ProducerHeader header) {
+    return segments.reading("cannot search before offset " + offset,
+        snapshot -> Optional.ofNullable(new SequenceSearch(snapshot, header).before(offset))).orElse(null);
   }
 
   /** Returns the first of the records below {@code upTo} that have the largest timestamp, or empty if there is none. */

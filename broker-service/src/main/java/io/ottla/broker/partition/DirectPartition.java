@@ -87,7 +87,13 @@ public final class DirectPartition {
     long nowMs = context.clock().forRecords();
     // The log detects the retry of a batch only if the batch survives a leader change.
     int acks = BatchFormat.isIdempotent(sent, sent.position(), sent.limit()) ? -1 : options.acks();
-    TransactionalRetry retry = compareWithOriginal(sent, decompression, options.memory());
+    LateRetry late = findLateRetry(sent);
+    RetryComparison retry =
+        compare(sent, late == null ? openOriginal(sent) : late.original(), decompression, options.memory());
+    if (late != null && retry.sameRecords()) {
+      return partition.appendUnflushed(acks, options.timeoutMs(), startNanos,
+          () -> partition.appendLocked(sent, sent, nowMs, acks, leader -> checked(late.decide(leader), sent, retry)));
+    }
     Supplier<DelayedProduce> append;
     try {
       ByteBuffer batch = BatchFormat.compression(sent) == Compression.NONE
@@ -109,9 +115,16 @@ public final class DirectPartition {
     return partition.appendUnflushed(acks, options.timeoutMs(), startNanos, append);
   }
 
-  /** Returns whether the batch repeats the sequence numbers of a batch in an open transaction. Never blocks. */
+  /** Returns whether the batch may repeat the sequence numbers of a batch in an open transaction. Never blocks. */
   public boolean repeatsOpenBatch(ByteBuffer batch) {
-    return openOriginal(batch) != null;
+    ProducerEntry overtaking = LateRetry.overtakingProducer(batch, log);
+    return overtaking == null ? openOriginal(batch) != null : overtaking.hasOpenTransaction();
+  }
+
+  private @Nullable LateRetry findLateRetry(ByteBuffer sent) {
+    ProducerEntry producer = LateRetry.overtakingProducer(sent, log);
+    return producer == null || !replica.leads() ? null
+        : io().request(() -> reading(() -> Optional.ofNullable(LateRetry.find(sent, producer, log)))).orElse(null);
   }
 
   private @Nullable ProducerBatch openOriginal(ByteBuffer batch) {
@@ -124,21 +137,21 @@ public final class DirectPartition {
     return original != null && producer != null && producer.isOpenAt(original.firstOffset()) ? original : null;
   }
 
-  private TransactionalRetry compareWithOriginal(ByteBuffer sent, DecompressionLimit decompression, HeldMemory memory) {
-    ProducerBatch original = openOriginal(sent);
+  private RetryComparison compare(ByteBuffer sent, @Nullable ProducerBatch original, DecompressionLimit decompression,
+      HeldMemory memory) {
     if (original == null || !replica.leads()) { // any other replica rejects the batch, and its log may be closed
-      return TransactionalRetry.NOT_COMPARED;
+      return RetryComparison.NOT_COMPARED;
     }
     RecordMemory charged = bytes -> {
       long before = memory.bytes();
       memory.addUpToAll(bytes);
       return () -> memory.tryHold(before);
     };
-    return io().request(() -> reading(() -> TransactionalRetry.compare(sent, original, log, decompression, charged)));
+    return io().request(() -> reading(() -> RetryComparison.compare(sent, original, log, decompression, charged)));
   }
 
   /** Returns the decision, unless it takes a transactional batch for a retry that it is not. */
-  private AppendDecision checked(AppendDecision decision, ByteBuffer sent, TransactionalRetry retry) {
+  private AppendDecision checked(AppendDecision decision, ByteBuffer sent, RetryComparison retry) {
     if (decision instanceof AppendDecision.Duplicate(long offset, long _, int _)
         && BatchFormat.isTransactional(sent, sent.position())) {
       retry.requireRetryOf(offset, log.producers().states().entry(BatchFormat.producerId(sent, sent.position())));

@@ -17,7 +17,7 @@ import java.util.UUID;
 public final class Batches {
   public static final long NOW = 1_700_000_000_000L;
   static final TopicIdPartition ID = new TopicIdPartition(new UUID(1, 2), 0);
-  static final PartitionMetadata METADATA = new PartitionMetadata(ID, "orders", new UUID(3, 4));
+  public static final PartitionMetadata METADATA = new PartitionMetadata(ID, "orders", new UUID(3, 4));
 
   private Batches() {
   }

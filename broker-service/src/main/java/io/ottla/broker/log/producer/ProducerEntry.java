@@ -97,6 +97,12 @@ public record ProducerEntry(short epoch, List<ProducerBatch> batches, long openO
     return null;
   }
 
+  /** Returns whether the batch has this entry's epoch, and precedes all retained batches. */
+  public boolean hasOvertaken(ProducerHeader header) {
+    return header.epoch() == epoch && !batches.isEmpty()
+        && Sequence.isAfter(batches.getFirst().firstSequence(), header.lastSequence());
+  }
+
   /** Throws if the producer epoch or sequence number of a batch is invalid. The caller has ruled out a known retry. */
   void check(long producerId, ProducerHeader header) {
     if (header.epoch() < epoch) {

@@ -171,8 +171,32 @@ class ProduceOrderTest {
   void aRetryThatIsTooOldToVerifyIsNeverReportedAsASuccess() {
     broker.create("t", 1);
     send(0, 1, 2, 3, 4, 5);
+    broker.log("t").deletion().raiseLogStart(1, 6);
     assertThat(send(0, 1, 7)).containsExactly(OUT_OF_ORDER_SEQUENCE_NUMBER, NONE, OUT_OF_ORDER_SEQUENCE_NUMBER);
-    assertThat(written("t")).hasSize(6);
+    assertThat(broker.log("t").logEndOffset()).isEqualTo(6);
+  }
+
+  @Test
+  void aRetryGetsItsOffsetAfterMoreThanFiveLaterBatches() {
+    broker.create("t", 1);
+    client.produce("t", TestClient.batch("other"));
+    send(IntStream.range(0, 13).toArray());
+    for (int sequence = 0; sequence < 13; sequence++) {
+      assertThat(client.produce("t", batch(sequence)).baseOffset()).isEqualTo(sequence + 1);
+    }
+    assertThat(send(13)).containsExactly(NONE);
+    assertThat(written("t")).hasSize(15);
+  }
+
+  @Test
+  void anOldSequenceIsRejectedIfTheLogLacksItsRecords() {
+    broker.create("t", 1);
+    client.produce("t", Batches.produced(TestBroker.NOW, PRODUCER + 2, 0, 0, "0"));
+    send(1, 1, 2, 3, 4, 5, 6, 7);
+    assertThat(send(0)).as("never written").containsExactly(OUT_OF_ORDER_SEQUENCE_NUMBER);
+    assertThat(error(client.produce("t", Batches.produced(TestBroker.NOW, PRODUCER, 0, 1, "different"))))
+        .isEqualTo(OUT_OF_ORDER_SEQUENCE_NUMBER);
+    assertThat(written("t")).hasSize(8);
   }
 
   @Test

@@ -306,6 +306,20 @@ class TransactionalProduceTest {
   }
 
   @Test
+  void aRetryAfterMoreThanFiveLaterBatchesSucceedsOnlyInItsOwnTransaction() {
+    open(0, 1);
+    for (int sequence = 1; sequence < 8; sequence++) {
+      assertThat(send(sequence).join()).isEqualTo(Errors.NONE);
+    }
+    assertThat(send(1).join()).isEqualTo(Errors.NONE);
+    writeMarker(1);
+    open(8, 2);
+
+    assertThat(send(1).join()).isEqualTo(Errors.OUT_OF_ORDER_SEQUENCE_NUMBER);
+    assertThat(broker.log("t").logEndOffset()).isEqualTo(10);
+  }
+
+  @Test
   void theVerificationOfOneProducerDoesNotAdmitAnother() {
     var response = send(batch(7, 0), batch(9, 0));
     verify(1);

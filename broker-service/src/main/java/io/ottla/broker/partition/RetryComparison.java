@@ -21,35 +21,36 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Deduplication by content, for a transactional batch that repeats the sequence numbers of a batch in the log. kafkajs
- * reuses the numbers of an unacknowledged batch for other records, also after an abort. Acknowledging such a batch as a
- * retry would lose its records, and could commit a delayed batch of the aborted transaction in their place.
+ * Deduplication by content, for a {@link LateRetry} or a transactional batch that repeats the sequence numbers of a
+ * batch in the log. kafkajs reuses the numbers of an unacknowledged batch for other records, also after an abort.
+ * Acknowledging such a batch as a retry would lose its records, and could commit a delayed batch of the aborted
+ * transaction in their place.
  *
  * @param offset the first offset of the batch with which the records were compared
  */
-record TransactionalRetry(long offset, boolean sameRecords) {
-  static final TransactionalRetry NOT_COMPARED = new TransactionalRetry(-1, false);
+record RetryComparison(long offset, boolean sameRecords) {
+  static final RetryComparison NOT_COMPARED = new RetryComparison(-1, false);
 
   /** Reads the original batch. It can decompress both batches, so the caller must not hold the replica's lock. */
-  static TransactionalRetry compare(ByteBuffer sent, ProducerBatch original, PartitionLog log,
+  static RetryComparison compare(ByteBuffer sent, ProducerBatch original, PartitionLog log,
       DecompressionLimit decompression, RecordMemory memory) {
     long offset = original.firstOffset();
     LogSlice slice;
     try {
       slice = log.reader().read(offset, 1, Long.MAX_VALUE);
     } catch (OttlaException e) {
-      return e.code() == ErrorCode.OFFSET_TRIMMED ? new TransactionalRetry(offset, false) : NOT_COMPARED;
+      return e.code() == ErrorCode.OFFSET_TRIMMED ? new RetryComparison(offset, false) : NOT_COMPARED;
     }
     if (slice.isEmpty()) {
       return NOT_COMPARED; // the log was truncated
     }
     ByteBuffer stored = log.reader().verified(slice);
-    return new TransactionalRetry(offset,
+    return new RetryComparison(offset,
         payload(sent).equals(payload(stored)) || decompression.run(() -> decodeEqually(sent, stored, memory)));
   }
 
   /**
-   * Throws unless the batch may be acknowledged with the offset of its original. Requires the replica's lock.
+   * Throws unless a transactional batch may be acknowledged with its original's offset. Requires the replica's lock.
    *
    * @param producer the current state of the batch's producer
    */
@@ -80,7 +81,7 @@ record TransactionalRetry(long offset, boolean sameRecords) {
 
   /** A digest lets the batches be decompressed one after the other. */
   private static byte[] digest(ByteBuffer batch, RecordMemory memory) {
-    return RecordBatches.verified(batch.duplicate()).getFirst().read(memory, TransactionalRetry::digest);
+    return RecordBatches.verified(batch.duplicate()).getFirst().read(memory, RetryComparison::digest);
   }
 
   /** Omits the timestamps, which the leader can assign, and which kafkajs renews in a retry. */
