@@ -7,8 +7,10 @@ import io.ottla.cluster.kit.Node;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Random;
 import java.util.stream.Stream;
+import org.apache.kafka.common.errors.TimeoutException;
 
 /** A workload's access to the cluster, as a user who has only the ACLs that the workload requests. Thread-safe. */
 public final class WorkloadContext {
@@ -64,6 +66,15 @@ public final class WorkloadContext {
   /** Returns the API of a random broker, which may be down. */
   public BrokerApi api(Random random) {
     return new BrokerApi(http, run.broker(random).clientUrl());
+  }
+
+  /**
+   * Returns whether an outage explains a Kafka client's error. Consecutive faults can outlast the client's
+   * {@code default.api.timeout.ms}, but a timeout is an error while the cluster must be available.
+   */
+  public boolean isTimeoutOfOutage(Throwable error) {
+    return run.options().injectsFaults() && !run.mustHaveServedSince(System.nanoTime())
+        && Stream.iterate(error, Objects::nonNull, Throwable::getCause).anyMatch(TimeoutException.class::isInstance);
   }
 
   /** Returns the settings of a Kafka client, in a modifiable map. */

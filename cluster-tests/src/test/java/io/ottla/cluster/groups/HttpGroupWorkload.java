@@ -17,9 +17,11 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
 import java.util.Map;
+import java.util.NavigableSet;
 import java.util.Queue;
 import java.util.Random;
 import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.concurrent.ConcurrentSkipListSet;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.BooleanSupplier;
@@ -41,18 +43,23 @@ final class HttpGroupWorkload implements Workload {
   private static final int PARTITIONS = 16;
   private static final int MEMBERS = 4;
   private static final int POLL_MS = 500;
+  /** How long the watcher can take to see an ISR: its pause and its request timeout. */
+  private static final Duration WATCH_DELAY = Duration.ofSeconds(6);
 
   private final WorkloadContext context;
   private final ClientThreads threads;
   private final HttpTransport transport;
   private final GroupHistory history = new GroupHistory(Duration.ofMillis(SESSION_MS).toNanos());
   private final Queue<String> unexpected = new ConcurrentLinkedQueue<>();
-  private final AtomicInteger unavoidable = new AtomicInteger();
+  private final Queue<FailedPoll> unavailable = new ConcurrentLinkedQueue<>();
+  private final AtomicInteger paused = new AtomicInteger();
   private final AtomicInteger names = new AtomicInteger();
   private final AtomicInteger values = new AtomicInteger();
   private final AtomicLong delivered = new AtomicLong();
-  /** When a broker last reported a single in-sync replica for the partition of the group's coordinator. */
-  private volatile long singleReplicaAt = Long.MIN_VALUE;
+  /** When brokers reported a single in-sync replica for the partition of the group's coordinator. */
+  private final NavigableSet<Long> singleReplicaAt = new ConcurrentSkipListSet<>();
+
+  private record FailedPoll(long start, long end, String description) {}
 
   HttpGroupWorkload(WorkloadContext context) {
     this.context = context;
@@ -111,11 +118,15 @@ final class HttpGroupWorkload implements Workload {
     if (error.startsWith("503 ") && !context.run().mustHaveServedSince(start)) {
       return;
     }
-    if (error.startsWith("503 ") && (singleReplicaAt > start || broker.wasPausedAfter(start))) {
-      unavoidable.incrementAndGet();
+    long end = System.nanoTime();
+    String description =
+        Instant.now() + " " + broker + " after " + Duration.ofNanos(end - start).toMillis() + " ms: " + error;
+    if (!error.startsWith("503 ")) {
+      unexpected.add(description);
+    } else if (broker.wasPausedAfter(start)) {
+      paused.incrementAndGet();
     } else {
-      unexpected.add(Instant.now() + " " + broker + " after " + Duration.ofNanos(System.nanoTime() - start).toMillis()
-          + " ms: " + error);
+      unavailable.add(new FailedPoll(start, end, description));
     }
   }
 
@@ -128,7 +139,7 @@ final class HttpGroupWorkload implements Workload {
       List<TopicView.Partition> partitions =
           context.run().cluster().api(broker).describe("__consumer_offsets").partitions();
       if (partitions.get(StatePartition.partitionOf(GROUP, partitions.size())).inSync().size() < 2) {
-        singleReplicaAt = System.nanoTime();
+        singleReplicaAt.add(System.nanoTime());
       }
     } catch (UnansweredException e) {
       // The other brokers report the ISR while this one is down.
@@ -159,6 +170,9 @@ final class HttpGroupWorkload implements Workload {
     assertThat(history.sharedPartitions()).as("partitions with two owners").isEmpty();
     assertThat(history.lostCommits()).as("lost commits").isEmpty();
     assertThat(unexpected).as("failed polls").isEmpty();
-    return history + "; " + unavoidable + " polls failed in a paused broker or with one in-sync replica";
+    assertThat(unavailable).as("polls that failed with enough in-sync replicas")
+        .noneMatch(poll -> singleReplicaAt.subSet(poll.start(), poll.end() + WATCH_DELAY.toNanos()).isEmpty());
+    return history + "; " + paused + " polls failed in a paused broker, and " + unavailable.size()
+        + " with one in-sync replica";
   }
 }

@@ -43,7 +43,7 @@ import org.junit.jupiter.api.extension.ExtensionContext;
  */
 public final class ClusterHarness implements BeforeEachCallback, AfterEachCallback {
   /** The startup timeout of a node. On a busy machine, raise it with {@code -Dottla.cluster.ready.minutes=N}. */
-  private static final Duration READY_LIMIT = Duration.ofMinutes(Long.getLong("ottla.cluster.ready.minutes", 2));
+  private static final Duration READY_LIMIT = Duration.ofMinutes(Long.getLong("ottla.cluster.ready.minutes", 5));
   private static final int LOG_TAIL_LINES = 60;
   private static final int FIRST_BROKER_ID = 101;
   private static final String INITIAL_VOTERS = "controller.quorum.initial.voters";

@@ -22,8 +22,8 @@ import org.jspecify.annotations.Nullable;
 
 /** One node of a test cluster, and its current process. Only one thread may modify it, but any thread may query it. */
 public final class Node {
-  private static final Duration STOP_LIMIT = Duration.ofSeconds(60);
-  private static final Duration KILL_LIMIT = Duration.ofSeconds(15);
+  private static final Duration STOP_LIMIT = Duration.ofMinutes(3);
+  private static final Duration KILL_LIMIT = Duration.ofMinutes(1);
 
   private final NodeSpec spec;
   private final DataDirectory place;
@@ -34,7 +34,7 @@ public final class Node {
   private volatile @Nullable ProcessHandle process;
   private volatile boolean mustRun;
   private volatile boolean exitedUnexpectedly;
-  private volatile long pausedAt = Long.MIN_VALUE;
+  private volatile long pausedUntil = Long.MIN_VALUE;
   private int starts;
 
   /** @param starter builds the command line that starts the node */
@@ -168,12 +168,12 @@ public final class Node {
   /** Pauses the process with SIGSTOP. Its connections stay open. */
   public void pause() {
     NodeProcess.signal(running(), "STOP");
-    pausedAt = System.nanoTime();
+    pausedUntil = Long.MAX_VALUE;
   }
 
-  /** Returns whether a pause has begun after the given {@link System#nanoTime}. */
+  /** Returns whether the process was paused at any time after the given {@link System#nanoTime}. */
   public boolean wasPausedAfter(long nanos) {
-    return pausedAt > nanos;
+    return pausedUntil > nanos;
   }
 
   /** Resumes the process with SIGCONT. */
@@ -181,6 +181,7 @@ public final class Node {
     if (isRunning()) {
       NodeProcess.signal(running(), "CONT");
     }
+    pausedUntil = Math.min(pausedUntil, System.nanoTime());
   }
 
   /** Sends SIGTERM, and does not wait for the process to exit. */

@@ -117,7 +117,9 @@ final class OrderedWorkers {
         open = poll(consumer, holder, createdMs, random);
       }
     } catch (KafkaException | IllegalStateException e) {
-      unexpected.add(holder + ": " + e + ", cause: " + e.getCause());
+      if (!context.isTimeoutOfOutage(e)) {
+        unexpected.add(holder + ": " + e + ", cause: " + e.getCause());
+      }
       Waiting.pause(1_000);
     } finally {
       consumer.close(CLOSE_TIMEOUT);

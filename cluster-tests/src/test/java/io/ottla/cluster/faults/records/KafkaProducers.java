@@ -29,6 +29,7 @@ import org.jspecify.annotations.Nullable;
  */
 final class KafkaProducers {
   private static final int MAX_PENDING = 200;
+  private static final int DELIVERY_TIMEOUT_MS = 120_000;
   private static final List<String> CODECS = List.of("none", "none", "gzip", "snappy", "lz4", "zstd");
 
   private final String name;
@@ -38,6 +39,7 @@ final class KafkaProducers {
   private final AtomicLong acknowledged;
   private final Semaphore pending = new Semaphore(MAX_PENDING);
   private long records;
+  private volatile boolean retries = true;
 
   KafkaProducers(String name, WorkloadContext context, AtomicLong acknowledged) {
     this.name = name;
@@ -78,6 +80,7 @@ final class KafkaProducers {
 
   /** Runs a producer that never retries, so that the history contains the errors that other producers hide. */
   void runWithoutRetries(Random random) {
+    retries = false;
     try (Producer<String, String> producer = producer(Map.of("enable.idempotence", false, "retries", 0))) {
       while (threads.isProducing()) {
         send(producer, random.nextInt(KafkaWorkload.PARTITIONS), null);
@@ -96,7 +99,8 @@ final class KafkaProducers {
   /** The request timeout is shorter than a pause of a broker, so the producer retries batches that were appended. */
   private Producer<String, String> producer(Map<String, Object> overrides) {
     Map<String, Object> settings = context.kafkaSettings(
-        Map.of("client.id", name, "acks", "all", "linger.ms", 0, "request.timeout.ms", 5_000));
+        Map.of("client.id", name, "acks", "all", "linger.ms", 0, "request.timeout.ms", 5_000,
+            "delivery.timeout.ms", DELIVERY_TIMEOUT_MS));
     settings.putAll(overrides);
     return new KafkaProducer<>(settings, new StringSerializer(), new StringSerializer());
   }
@@ -133,7 +137,8 @@ final class KafkaProducers {
           history.add(produce);
           context.run().topics().produced(produce);
           acknowledged.addAndGet(error == null ? 1 : 0);
-          if (produce.outcome() == Outcome.INFO && !(error instanceof RetriableException)) {
+          if (produce.outcome() == Outcome.INFO && !(error instanceof RetriableException)
+              && !expiredBehindAGap(produce)) {
             history.add(new Event.Observation("a Kafka producer receives only expected errors", false,
                 produce.toString()));
           }
@@ -141,13 +146,19 @@ final class KafkaProducers {
         });
   }
 
-  /** A producer that retries reports a timeout instead of these retriable errors, so they are from the only attempt. */
-  private static Outcome outcome(@Nullable Exception error) {
+  /** A batch cannot be written if its predecessor has expired. The batch may be slightly older than the record. */
+  private static boolean expiredBehindAGap(Event.Produce produce) {
+    return produce.why().contains("but the expected sequence is")
+        && Duration.ofNanos(produce.end() - produce.start()).toMillis() > DELIVERY_TIMEOUT_MS * 0.9;
+  }
+
+  /** At its delivery timeout, a producer can report the last attempt's error, although an earlier one was written. */
+  private Outcome outcome(@Nullable Exception error) {
     if (error == null) {
       return Outcome.OK;
     }
-    boolean rejected = error instanceof InvalidTimestampException || error instanceof NotLeaderOrFollowerException
+    boolean attemptRejected = error instanceof NotLeaderOrFollowerException
         || error instanceof NotEnoughReplicasException || error instanceof UnknownTopicOrPartitionException;
-    return rejected ? Outcome.FAIL : Outcome.INFO;
+    return error instanceof InvalidTimestampException || (attemptRejected && !retries) ? Outcome.FAIL : Outcome.INFO;
   }
 }

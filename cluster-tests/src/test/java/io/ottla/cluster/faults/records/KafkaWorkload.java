@@ -166,13 +166,15 @@ final class KafkaWorkload implements Workload {
     }
   }
 
-  /** No fault of the cluster may surface as an error that would end a consumer application. */
+  /** A consumer application can retry after a timeout. No fault of the cluster may surface as any other error. */
   private void reportErrors(Runnable client) {
     try {
       client.run();
     } catch (KafkaException e) {
-      history.add(new Event.Observation("a Kafka client receives only expected errors", false,
-          Thread.currentThread().getName() + ": " + e + ", cause: " + e.getCause()));
+      String description = Thread.currentThread().getName() + ": " + e + ", cause: " + e.getCause();
+      CheckedRun.log(description);
+      history.add(new Event.Observation("a Kafka client receives only expected errors", context.isTimeoutOfOutage(e),
+          description));
       Waiting.pause(1_000);
     }
   }

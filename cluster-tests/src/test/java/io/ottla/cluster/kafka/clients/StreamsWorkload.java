@@ -115,7 +115,10 @@ final class StreamsWorkload implements Workload {
     List<String> arguments = new ArrayList<>(List.of(context.run().cluster().bootstrapServers(), ID,
         context.run().options().dataDir.resolve("streams-" + disks).toString(), "processing.guarantee=exactly_once_v2",
         "replication.factor=3", "statestore.cache.max.bytes=0", "group.instance.id=counter",
-        "transaction.timeout.ms=20000", "max.block.ms=" + CheckedRun.RETRY_DEADLINE.toMillis()));
+        "transaction.timeout.ms=20000", "max.block.ms=" + CheckedRun.RETRY_DEADLINE.toMillis(),
+        "task.timeout.ms=" + CheckedRun.RETRY_DEADLINE.toMillis(),
+        // The assignor gives up on the internal topics after half of this interval.
+        "max.poll.interval.ms=" + 2 * CheckedRun.RETRY_DEADLINE.toMillis()));
     context.account().kafkaSettings().forEach((name, value) -> arguments.add(name + "=" + value));
     ProcessBuilder command = ClientPackage.KAFKA.java("WordCount", arguments.toArray(String[]::new));
     // Linux divides the CPU time among process sessions. In this one, a hundred client threads would starve the JVM.
