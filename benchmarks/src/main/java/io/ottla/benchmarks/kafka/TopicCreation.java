@@ -4,8 +4,10 @@ import io.ottla.benchmarks.cluster.Cluster;
 import io.ottla.benchmarks.cluster.Wait;
 import io.ottla.benchmarks.harness.Lab;
 import io.ottla.benchmarks.harness.Rounds;
+import io.ottla.benchmarks.report.Samples;
 import io.ottla.benchmarks.report.Table;
 import java.util.List;
+import java.util.Locale;
 import java.util.stream.Stream;
 import org.apache.kafka.clients.admin.NewTopic;
 
@@ -25,8 +27,10 @@ public final class TopicCreation {
     Rounds<Seconds> rounds =
         lab.alternate("Create topics", 0.02, List.of(_ -> run(lab, ottla, count), _ -> run(lab, kafka, count)));
     String title = "Create " + count + " topics, until ";
+    String many = String.format(Locale.ROOT, "Create %,d topics once, until the response (s)", 10 * count);
     return Table.besideKafka().compare(title + "the response (s)", rounds.lowerIsBetter(Seconds::response))
-        .compare(title + "all leaders respond (s)", rounds.lowerIsBetter(Seconds::usable));
+        .compare(title + "all leaders respond (s)", rounds.lowerIsBetter(Seconds::usable))
+        .row(many, Samples.format(run(lab, ottla, 10 * count).response()), "", "");
   }
 
   private static Seconds run(Lab lab, Cluster cluster, int count) throws Exception {

@@ -31,8 +31,8 @@ public final class AdminFacade {
   public record Bulk(AuthorizedAdmin cluster, AdminBatch batch) {}
 
   /** Like {@link #forClient}, but a change is visible on all brokers only after {@link AdminBatch#awaitApplied}. */
-  public Bulk forBulkRequest(RequestContext context) {
-    AdminBatch batch = new AdminBatch(gateways.admin(List.of(context.caller())), view);
+  public Bulk forBulkRequest(RequestContext context, AdminBatch.Gate gate) {
+    AdminBatch batch = new AdminBatch(gateways.admin(List.of(context.caller())), view, gate);
     return new Bulk(new AuthorizedAdmin(batch::administer, view, access, context), batch);
   }
 

@@ -2,6 +2,8 @@ package io.ottla.broker.admin;
 
 import io.ottla.common.wire.admin.AdminRequest;
 import io.ottla.common.wire.admin.AdminResponse;
+import java.util.List;
+import java.util.Optional;
 
 /** Sends admin requests from any broker to the active controller. It performs no authorization. */
 public interface AdminGateway {
@@ -16,6 +18,15 @@ public interface AdminGateway {
   /** Like {@link #administer}, but may return before the brokers have applied the change; see {@link AdminBatch}. */
   default <R extends AdminResponse> R commit(AdminRequest<R> request) {
     return administer(request);
+  }
+
+  /**
+   * Like {@link #commit}, for the items of a {@link io.ottla.common.wire.admin.TopicBatch}.
+   *
+   * @return empty if nothing has changed, and each item must be sent alone to get its own result
+   */
+  default Optional<List<AdminResponse>> commitAll(List<AdminRequest<?>> requests) {
+    return Optional.empty();
   }
 
   /** Blocks until every unfenced broker has applied the changes that {@link #commit} has made up to this index. */

@@ -38,6 +38,7 @@ import io.ottla.common.wire.admin.UpdateFeaturesRequest;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.UUID;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
@@ -101,6 +102,29 @@ public final class ControllerAdminGateway implements AdminGateway {
         controllers.administer(request, clients);
       // @formatter:on
     };
+  }
+
+  @Override
+  public Optional<List<AdminResponse>> commitAll(List<AdminRequest<?>> requests) {
+    long index = view.image().index();
+    List<AdminRequest<?>> identified = requests.stream().<AdminRequest<?>>map(
+        one -> one instanceof CreateTopicRequest create && !create.validateOnly()
+            ? create.withId(random.nextUuid(), index)
+            : one)
+        .toList();
+    try {
+      return Optional.of(controllers.administerAll(identified, clients));
+    } catch (OttlaException e) {
+      if (e.code().outcome() != Outcome.UNKNOWN && e.code() != ErrorCode.CONTROLLER_NOT_AVAILABLE) {
+        return Optional.empty();
+      }
+      return Optional.of(identified.stream().<AdminResponse>map(one -> {
+        if (one instanceof CreateTopicRequest create && create.topicId() != null) {
+          return created(create.topicId(), e);
+        }
+        throw e;
+      }).toList());
+    }
   }
 
   /** Creates a topic. Retries with a new id if the controller has seen a topic deletion that this broker has not. */

@@ -37,6 +37,9 @@ public interface ControllerCalls {
    */
   <R extends AdminResponse> R administer(AdminRequest<R> request, @Nullable List<Caller> clients);
 
+  /** Like {@link #administer}, for the items of a {@link io.ottla.common.wire.admin.TopicBatch}. */
+  List<AdminResponse> administerAll(List<AdminRequest<?>> requests, @Nullable List<Caller> clients);
+
   /** Allocates a new block of producer ids on each call, and returns once the allocation is committed. */
   AllocateProducerIdsResponse allocateProducerIds(AllocateProducerIdsRequest request);
 }

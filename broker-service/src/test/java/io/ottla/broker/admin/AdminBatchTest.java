@@ -42,7 +42,7 @@ class AdminBatchTest {
       barriers.add(metadataIndex);
       duringBarrier.run();
     }
-  }, new MetadataLogView(1, log));
+  }, new MetadataLogView(1, log), Supplier::get);
 
   private void create(int partitions, long index) {
     controller = () -> new CreateTopicResponse(null, "t", partitions, 1, index);

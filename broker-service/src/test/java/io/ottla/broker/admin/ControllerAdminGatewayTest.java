@@ -72,6 +72,22 @@ class ControllerAdminGatewayTest {
   }
 
   @Test
+  void aBatchMayBeSentAgainAsSingleRequestsOnlyIfItWasRejected() {
+    List<AdminRequest<?>> batch = List.of(ORDERS, ORDERS);
+    controllers.creation(ControllerAdminGatewayTest::created);
+    assertThat(gateway.commitAll(batch).orElseThrow()).hasSize(2);
+    assertThat(controllers.creations()).extracting(CreateTopicRequest::topicId).doesNotContainNull()
+        .doesNotHaveDuplicates();
+    controllers.reject(ErrorCode.INVALID_CONFIG);
+    assertThat(gateway.commitAll(batch)).isEmpty();
+    for (ErrorCode code : List.of(ErrorCode.INDETERMINATE, ErrorCode.CONTROLLER_NOT_AVAILABLE)) {
+      controllers.reject(code);
+      assertThatThrownBy(() -> gateway.commitAll(batch)).isInstanceOfSatisfying(OttlaException.class,
+          e -> assertThat(e.code()).isEqualTo(code));
+    }
+  }
+
+  @Test
   void aValidateOnlyRequestHasNoId() {
     controllers.creation(ControllerAdminGatewayTest::created);
     gateway.administer(new CreateTopicRequest("orders", 1, 1, null, Map.of(), true));
@@ -261,6 +277,11 @@ class ControllerAdminGatewayTest {
     @Override
     public AlterPartitionsResponse alterPartitions(AlterPartitionsRequest request) {
       throw new AssertionError("not asked for");
+    }
+
+    @Override
+    public List<AdminResponse> administerAll(List<AdminRequest<?>> all, @Nullable List<Caller> clients) {
+      return all.stream().<AdminResponse>map(one -> administer(one, clients)).toList();
     }
 
     @Override

@@ -261,6 +261,11 @@ final class TestHost implements AutoCloseable {
     }
 
     @Override
+    public List<AdminResponse> administerAll(List<AdminRequest<?>> all, @Nullable List<Caller> clients) {
+      throw new AssertionError("No test sends a batch.");
+    }
+
+    @Override
     public AllocateProducerIdsResponse allocateProducerIds(AllocateProducerIdsRequest request) {
       throw absent();
     }

@@ -49,6 +49,11 @@ public final class SteppedSession {
     }
 
     @Override
+    public List<AdminResponse> administerAll(List<AdminRequest<?>> all, @Nullable List<Caller> clients) {
+      throw new AssertionError("No test sends a batch.");
+    }
+
+    @Override
     public AllocateProducerIdsResponse allocateProducerIds(AllocateProducerIdsRequest request) {
       throw nobody();
     }

@@ -134,6 +134,29 @@ class KafkaAdminIT {
   }
 
   @Test
+  void oneRequestCreatesChangesOrDeletesManyTopics() throws Exception {
+    List<String> names = Stream.generate(() -> uniqueName("bulk")).limit(80).toList();
+    String invalid = names.get(10);
+    List<String> valid = names.stream().filter(name -> !name.equals(invalid)).toList();
+    CreateTopicsResult created = admin.createTopics(
+        names.stream().map(name -> new NewTopic(name, 1, (short) (name.equals(invalid) ? 99 : 1))).toList());
+    fails(created.topicId(invalid), Errors.INVALID_REPLICATION_FACTOR);
+    admin.incrementalAlterConfigs(valid.stream().collect(Collectors.toMap(
+        name -> new ConfigResource(ConfigResource.Type.TOPIC, name),
+        name -> List.of(new AlterConfigOp(new ConfigEntry("retention.ms", "9" + names.indexOf(name)), OpType.SET)))))
+        .all().get();
+    for (String name : valid) {
+      visible(() -> {
+        assertThat(describe(name).topicId()).isEqualTo(created.topicId(name).get());
+        assertThat(configs(new ConfigResource(ConfigResource.Type.TOPIC, name)).get("retention.ms").value())
+            .isEqualTo("9" + names.indexOf(name));
+      });
+    }
+    admin.deleteTopics(valid).all().get();
+    visible(() -> assertThat(admin.listTopics().names().get()).doesNotContainAnyElementsOf(names));
+  }
+
+  @Test
   void eachTopicOfACreationHasItsOwnResult() throws Exception {
     String existing = topic(Map.of());
     List<String> names = Stream.generate(() -> uniqueName("admin")).limit(3).toList();

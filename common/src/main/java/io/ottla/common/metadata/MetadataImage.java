@@ -120,6 +120,13 @@ public final class MetadataImage {
             level, security, queues, registry, remote);
   }
 
+  /** Returns this image with the first records of the next entry, for deciding the rest of that entry. */
+  public MetadataImage withPending(List<MetadataRecord> records) {
+    MetadataImage next = MetadataDelta.apply(this, index + 1, term, records);
+    return new MetadataImage(index, term, next.brokers, next.topicsById, next.topicIdsByName, next.configs,
+        next.nextProducerId, next.level, next.security, next.queues, next.registry, next.remote);
+  }
+
   public int topicCount() {
     return topicIdsByName.size();
   }

@@ -43,6 +43,7 @@ import io.ottla.common.wire.admin.ReassignPartitionsRequest;
 import io.ottla.common.wire.admin.ReassignPartitionsResponse;
 import io.ottla.common.wire.admin.RegistryRequest;
 import io.ottla.common.wire.admin.RemoteRequest;
+import io.ottla.common.wire.admin.TopicBatch;
 import io.ottla.common.wire.admin.UnregisterBrokerRequest;
 import io.ottla.common.wire.admin.UpdateFeaturesRequest;
 import io.ottla.common.wire.broker.AllocateProducerIdsRequest;
@@ -296,6 +297,16 @@ public class ClusterControl {
       };
     } catch (OttlaException rejection) {
       return Decision.reject(rejection.code(), rejection.getMessage(), image.index());
+    }
+  }
+
+  /** Decides the items of a {@link TopicBatch} as one entry. Each item sees the changes of the earlier ones. */
+  public Decision<List<AdminResponse>> administerAll(List<AdminRequest<?>> requests) {
+    ActiveState active = requireActive();
+    try {
+      return topics.decideAll(active.speculative, active.lastRemovalIndex, requests);
+    } catch (OttlaException rejection) {
+      return Decision.reject(rejection.code(), rejection.getMessage(), active.speculative.index());
     }
   }
 

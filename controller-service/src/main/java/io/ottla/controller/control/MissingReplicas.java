@@ -51,7 +51,11 @@ final class MissingReplicas {
   }
 
   static List<TopicImage> topics(MetadataImage image) {
-    return image.topics().stream().filter(topic -> wanted(image, topic.name()) > 0).toList();
+    return image.topics().stream().filter(topic -> isShort(image, topic)).toList();
+  }
+
+  static boolean isShort(MetadataImage image, TopicImage topic) {
+    return wanted(image, topic.name()) > 0;
   }
 
   /**

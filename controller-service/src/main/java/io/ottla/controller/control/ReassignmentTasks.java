@@ -30,7 +30,8 @@ final class ReassignmentTasks {
       return;
     }
     drainMayBeDue = true;
-    growthMayBeDue |= replicasAreMissing || !delta.createdTopics().isEmpty();
+    growthMayBeDue |= replicasAreMissing
+        || delta.createdTopics().values().stream().anyMatch(topic -> MissingReplicas.isShort(delta.image(), topic));
     completionsMayBeDue = completionsMayBeDue || !delta.changedBrokers().isEmpty()
         || delta.changedConfigs().stream().anyMatch(resource -> resource.type() != ConfigResource.Type.BROKER)
         || delta.changedPartitions().values().stream().anyMatch(PartitionState::reassigning);

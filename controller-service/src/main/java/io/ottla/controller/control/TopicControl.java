@@ -21,6 +21,9 @@ import io.ottla.common.metadata.remote.RemoteTopic;
 import io.ottla.common.metadata.settings.ClusterConfigs;
 import io.ottla.common.metadata.settings.TopicConfigs;
 import io.ottla.common.random.RandomSource;
+import io.ottla.common.wire.admin.AdminRequest;
+import io.ottla.common.wire.admin.AdminResponse;
+import io.ottla.common.wire.admin.AlterTopicConfigsRequest;
 import io.ottla.common.wire.admin.CreatePartitionsRequest;
 import io.ottla.common.wire.admin.CreatePartitionsResponse;
 import io.ottla.common.wire.admin.CreateTopicRequest;
@@ -47,6 +50,7 @@ final class TopicControl {
   private static final String DEFAULT_REPLICATION = "3";
   private static final String DEFAULT_PARTITIONS = "1";
   private static final String DEFAULT_OFFSETS_PARTITIONS = "50";
+  private static final int MAX_BATCH_RECORDS = 1_000;
   /**
    * The offsets topic's settings: compacted, with small segments so that a new coordinator loads it quickly, and with a
    * batch size limit that fits any group record regardless of the cluster's default.
@@ -233,6 +237,31 @@ final class TopicControl {
     List<MetadataRecord> records = new ArrayList<>(List.of(new RemoveTopic(topic.id())));
     records.addAll(TopicOrigin.recordsOfDeletion(image, topic));
     return Decision.accept(records, new DeleteTopicResponse(topic.id(), image.index() + 1), image.index());
+  }
+
+  /** @throws OttlaException if any of the requests is invalid, or their records do not fit into one entry */
+  Decision<List<AdminResponse>> decideAll(MetadataImage before, long removedUpTo, List<AdminRequest<?>> requests) {
+    List<MetadataRecord> records = new ArrayList<>();
+    List<AdminResponse> responses = new ArrayList<>();
+    MetadataImage image = before;
+    for (AdminRequest<?> request : requests) {
+      Decision<? extends AdminResponse> decision = switch (request) {
+        case CreateTopicRequest create -> create(image, removedUpTo, create);
+        case DeleteTopicRequest delete -> delete(image, delete);
+        case AlterTopicConfigsRequest alter -> TopicConfigControl.alter(image, alter);
+        default -> throw new IllegalArgumentException(request + " cannot be part of a batch");
+      };
+      records.addAll(decision.records());
+      if (records.size() > MAX_BATCH_RECORDS) {
+        throw ErrorCode.INVALID_REQUEST.exception("The batch has too many changes. Send its items separately.");
+      }
+      responses.add(decision.value().orElseThrow());
+      image = image.withPending(decision.records());
+    }
+    if (!EntrySize.of(records).fits()) {
+      throw ErrorCode.INVALID_REQUEST.exception("The batch is too large for one entry. Send its items separately.");
+    }
+    return Decision.accept(records, List.copyOf(responses), before.index());
   }
 
   private static void checkName(MetadataImage image, String name) {

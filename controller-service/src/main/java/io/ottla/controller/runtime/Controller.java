@@ -298,6 +298,15 @@ public final class Controller implements AutoCloseable {
     });
   }
 
+  /** Like {@link #administer(AdminRequest, Consumer)}, for requests that succeed or fail together. */
+  public CompletableFuture<List<AdminResponse>> administerAll(List<AdminRequest<?>> requests,
+      Consumer<MetadataImage> check) {
+    return submit((control, _) -> {
+      check.accept(control.speculative());
+      return control.administerAll(requests);
+    });
+  }
+
   private CompletableFuture<BalanceResponse> balance(BalanceRequest request, Consumer<MetadataImage> check) {
     if (!planRequests.tryAcquire()) {
       return CompletableFuture

@@ -42,6 +42,7 @@ import io.ottla.common.wire.admin.EndSessionsRequest;
 import io.ottla.common.wire.admin.ReassignPartitionsRequest;
 import io.ottla.common.wire.admin.RegistryRequest;
 import io.ottla.common.wire.admin.RemoteRequest;
+import io.ottla.common.wire.admin.TopicBatch;
 import io.ottla.common.wire.admin.UnregisterBrokerRequest;
 import io.ottla.common.wire.admin.UpdateFeaturesRequest;
 import io.ottla.common.wire.broker.AllocateProducerIdsRequest;
@@ -163,6 +164,14 @@ public final class ControllerClient implements ControllerCalls, AutoCloseable {
     return call(new Call<>(call.path(), new AdminClients(clients).with(request), (Class<R>) call.response(),
         request instanceof EndSessionsRequest ? SIGN_OUT_TIMEOUT : ADMIN_TIMEOUT,
         idempotent ? attemptTimeout : ADMIN_TIMEOUT, idempotent));
+  }
+
+  @Override
+  public List<AdminResponse> administerAll(List<AdminRequest<?>> requests, @Nullable List<Caller> clients) {
+    AdminCall call = AdminCall.of(requests.getFirst());
+    boolean idempotent = requests.stream().allMatch(ControllerClient::isIdempotent);
+    return List.of((AdminResponse[]) call(new Call<>(TopicBatch.path(call), TopicBatch.of(requests, clients),
+        call.response().arrayType(), ADMIN_TIMEOUT, idempotent ? REGISTER_TIMEOUT : ADMIN_TIMEOUT, idempotent)));
   }
 
   /** Returns whether a retry after a lost response has no further effect and gets an equivalent response. */

@@ -16,10 +16,12 @@ import io.ottla.common.metadata.MetadataRecord;
 import io.ottla.common.security.Caller;
 import io.ottla.common.security.access.AclEnforcer;
 import io.ottla.common.time.MonotonicClock;
+import io.ottla.common.wire.WireJson;
 import io.ottla.common.wire.admin.AdminCall;
 import io.ottla.common.wire.admin.AdminClients;
 import io.ottla.common.wire.admin.AdminRequest;
 import io.ottla.common.wire.admin.CommitRemoteLogsRequest;
+import io.ottla.common.wire.admin.TopicBatch;
 import io.ottla.common.wire.admin.UpdateFeaturesRequest;
 import io.ottla.common.wire.admin.UpdateFeaturesResponse.Node;
 import io.ottla.common.wire.broker.AllocateProducerIdsRequest;
@@ -82,6 +84,15 @@ final class ClusterEndpoints {
         }
       });
     }
+    TopicBatch.CALLS.forEach(call -> routes.post(TopicBatch.path(call), MAX_BODY_BYTES, TopicBatch.class,
+        (batch, controller) -> administerAll(call, batch, controller)));
+  }
+
+  private Object administerAll(AdminCall call, TopicBatch batch, Controller controller) throws InterruptedException {
+    List<AdminRequest<?>> requests = batch.items().stream()
+        .<AdminRequest<?>>map(item -> InternalExchange.json(WireJson.write(item), call.request())).toList();
+    return ControllerRoutes.await(controller.administerAll(requests,
+        image -> requests.forEach(request -> require(batch.clients(), image, request))));
   }
 
   private Object administer(AdminCall call, byte[] body, CertifiedNode caller, Controller controller)

@@ -1,5 +1,6 @@
 package io.ottla.broker.kafka.api.admin;
 
+import io.ottla.broker.admin.AdminBatch;
 import io.ottla.broker.admin.AdminFacade;
 import io.ottla.broker.admin.AuthorizedAdmin;
 import io.ottla.broker.admin.AutoTopicCreation;
@@ -11,16 +12,18 @@ import io.ottla.common.error.ErrorCode;
 import io.ottla.common.error.OttlaException;
 import io.ottla.common.security.Caller;
 import io.ottla.common.time.MonotonicClock;
+import io.ottla.common.wire.admin.TopicBatch;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.UUID;
-import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.BiFunction;
 import java.util.function.Function;
 import java.util.function.Supplier;
+import java.util.function.ToIntFunction;
 import java.util.stream.Collectors;
 import java.util.stream.Gatherers;
 import org.apache.kafka.common.Uuid;
@@ -28,18 +31,23 @@ import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.protocol.Errors;
 import org.apache.kafka.common.requests.AbstractRequest;
 import org.apache.kafka.common.requests.AbstractResponse;
+import org.jspecify.annotations.Nullable;
 
 /**
- * Runs the items of admin requests, such as the topics of a CreateTopics request. Each item is a separate request to
- * the active controller, and succeeds or fails independently. A bulkhead limits the items in flight, so that they never
- * occupy all of this broker's connections to the controller. Thread-safe.
+ * Runs the items of admin requests, such as the topics of a CreateTopics request. Each item succeeds or fails
+ * independently. A bulkhead limits the requests in flight, so that they never occupy all of this broker's connections
+ * to the controller. Thread-safe.
  */
 public final class AdminCalls {
   static final int ITEMS_PER_REQUEST = 8;
   private static final int ITEMS_PER_BROKER = 16;
-  private static final int NO_TIMEOUT = 0;
+  /** Enough for one batch in flight and a full one that waits. */
+  private static final int BULK_ITEMS = 2 * TopicBatch.MAX_ITEMS;
+  static final int NO_TIMEOUT = 0;
   /** The estimated heap size of one item's result, including an error message. */
   private static final int RESULT_BYTES = 512;
+  /** The estimated heap size of the virtual thread of a waiting item. */
+  private static final long THREAD_BYTES = 4_096;
   private static final int MAX_REQUEST_BYTES_FOR_MESSAGE = 16 * 1024;
 
   private final AdminFacade adminFacade;
@@ -63,13 +71,16 @@ public final class AdminCalls {
   }
 
   /**
-   * Like {@link #api}, but the items of a request share their waits for the brokers. The handler may therefore not see
-   * its own changes in the metadata. The response is sent after all brokers have applied them.
+   * Like {@link #api}, but the items of a request form an {@link AdminBatch}. The handler must run them with
+   * {@link #eachOfBulk}, and may not see its own changes. The response is sent after all brokers have applied them.
+   *
+   * @param timeoutMs returns the request's timeout, after which no further change is attempted
    */
   <R extends AbstractRequest> KafkaApi bulkApi(ApiKeys key, int minVersion, int maxVersion, Class<R> type,
-      Handler<R> handler) {
+      ToIntFunction<R> timeoutMs, Handler<R> handler) {
     return blocking(key, minVersion, maxVersion, type, (call, request) -> {
-      AdminFacade.Bulk bulk = adminFacade.forBulkRequest(call.context());
+      AdminFacade.Bulk bulk =
+          adminFacade.forBulkRequest(call.context(), new ItemGate(call, permits, clock, timeoutMs.applyAsInt(request)));
       bulk.cluster().requireCurrent();
       AbstractResponse response = handler.handle(call, bulk.cluster(), request);
       return !bulk.batch().isPending() ? response : one(call.context().caller(), () -> {
@@ -106,18 +117,18 @@ public final class AdminCalls {
     long startMs = clock.millis();
     permits.acquire(caller);
     try {
-      requireTimeLeft(startMs, timeoutMs);
+      if (timeoutMs > 0 && clock.millis() - startMs > timeoutMs) {
+        throw ErrorCode.REQUEST_TIMED_OUT.exception(timeoutMessage(timeoutMs));
+      }
       return action.get();
     } finally {
       permits.release(caller);
     }
   }
 
-  private void requireTimeLeft(long startMs, int timeoutMs) {
-    if (timeoutMs > 0 && clock.millis() - startMs > timeoutMs) {
-      throw ErrorCode.REQUEST_TIMED_OUT.exception("The change was not attempted because the request's timeout of "
-          + timeoutMs + " ms had passed. Retry the request, or raise its timeout.");
-    }
+  static String timeoutMessage(int timeoutMs) {
+    return "The change was not attempted because the request's timeout of " + timeoutMs
+        + " ms had passed. Retry the request, or raise its timeout.";
   }
 
   /** Returns the caller's access to the cluster, once this broker's topics and ACLs are recent enough to use. */
@@ -140,31 +151,39 @@ public final class AdminCalls {
   /** @param timeoutMs the request's timeout, after which no further item is started; zero or less for none */
   <T, R> List<R> each(KafkaCall call, int timeoutMs, Collection<T> items, Function<T, ?> key, Function<T, R> action,
       BiFunction<T, OttlaException, R> failed) {
-    long startMs = clock.millis();
-    ResponseMemory.charge(call, (long) items.size() * RESULT_BYTES);
+    ItemGate gate = new ItemGate(call, permits, clock, timeoutMs);
+    return concurrently(call, ITEMS_PER_REQUEST, items, key, item -> gate.run(() -> action.apply(item)), failed);
+  }
+
+  /** Like {@link #each}, in the handler of a {@link #bulkApi}, whose batch limits the requests to the controller. */
+  <T, R> List<R> eachOfBulk(KafkaCall call, Collection<T> items, Function<T, ?> key, Function<T, R> action,
+      BiFunction<T, OttlaException, R> failed) {
+    // An item can wait for the latest metadata before it reaches the batch.
+    AtomicReference<@Nullable OttlaException> unavailable = new AtomicReference<>();
+    return concurrently(call, BULK_ITEMS, items, key, item -> {
+      OttlaException earlier = unavailable.get();
+      return earlier == null ? action.apply(item) : failed.apply(item, earlier);
+    }, (item, failure) -> {
+      if (failure.code() == ErrorCode.CONTROLLER_NOT_AVAILABLE) {
+        unavailable.set(failure);
+      }
+      return failed.apply(item, failure);
+    });
+  }
+
+  private static <T, R> List<R> concurrently(KafkaCall call, int threads, Collection<T> items, Function<T, ?> key,
+      Function<T, R> action, BiFunction<T, OttlaException, R> failed) {
+    ResponseMemory.charge(call, (long) items.size() * RESULT_BYTES + Math.min(threads, items.size()) * THREAD_BYTES);
     Collection<List<T>> byKey =
         items.stream().collect(Collectors.groupingBy(key, LinkedHashMap::new, Collectors.toList())).values();
-    Caller caller = call.context().caller();
-    AtomicBoolean unreachable = new AtomicBoolean();
-    return byKey.stream().gather(Gatherers.<List<T>, R>mapConcurrent(ITEMS_PER_REQUEST, same -> {
-      permits.acquire(caller);
+    return byKey.stream().gather(Gatherers.<List<T>, R>mapConcurrent(threads, same -> {
       try {
         if (same.size() > 1) {
           throw ErrorCode.INVALID_REQUEST.exception("The request contains this item " + same.size() + " times.");
         }
-        if (unreachable.get() || call.session().disconnected().isDone()) {
-          throw ErrorCode.CONTROLLER_NOT_AVAILABLE
-              .exception("The change was not attempted because no controller responds. Retry the request.");
-        }
-        requireTimeLeft(startMs, timeoutMs);
         return action.apply(same.getFirst());
       } catch (OttlaException e) {
-        if (e.code() == ErrorCode.CONTROLLER_NOT_AVAILABLE) {
-          unreachable.set(true);
-        }
         return failed.apply(same.getFirst(), e);
-      } finally {
-        permits.release(caller);
       }
     })).toList();
   }

@@ -65,8 +65,10 @@ public final class ConfigApis implements KafkaApi.Family {
   @Override
   public List<KafkaApi> apis() {
     return List.of(calls.api(ApiKeys.DESCRIBE_CONFIGS, 1, 4, DescribeConfigsRequest.class, this::describe),
-        calls.bulkApi(ApiKeys.ALTER_CONFIGS, 0, 2, AlterConfigsRequest.class, this::replace),
-        calls.bulkApi(ApiKeys.INCREMENTAL_ALTER_CONFIGS, 0, 1, IncrementalAlterConfigsRequest.class, this::alter));
+        calls.bulkApi(ApiKeys.ALTER_CONFIGS, 0, 2, AlterConfigsRequest.class,
+            _ -> AdminCalls.NO_TIMEOUT, this::replace),
+        calls.bulkApi(ApiKeys.INCREMENTAL_ALTER_CONFIGS, 0, 1, IncrementalAlterConfigsRequest.class,
+            _ -> AdminCalls.NO_TIMEOUT, this::alter));
   }
 
   private DescribeConfigsResponse describe(KafkaCall call, AuthorizedAdmin cluster,
@@ -111,7 +113,7 @@ public final class ConfigApis implements KafkaApi.Family {
 
   private AlterConfigsResponse replace(KafkaCall call, AuthorizedAdmin cluster, AlterConfigsRequest request) {
     ResourceConfigs configs = new ResourceConfigs(cluster);
-    return new AlterConfigsResponse(new AlterConfigsResponseData().setResponses(calls.each(call,
+    return new AlterConfigsResponse(new AlterConfigsResponseData().setResponses(calls.eachOfBulk(call,
         request.data().resources(), one -> List.of(one.resourceType(), one.resourceName()), one -> {
           ConfigResource resource = resource(one.resourceType(), one.resourceName());
           List<Change> settings =
@@ -132,16 +134,18 @@ public final class ConfigApis implements KafkaApi.Family {
   private IncrementalAlterConfigsResponse alter(KafkaCall call, AuthorizedAdmin cluster,
       IncrementalAlterConfigsRequest request) {
     ResourceConfigs configs = new ResourceConfigs(cluster);
-    return new IncrementalAlterConfigsResponse(new IncrementalAlterConfigsResponseData().setResponses(calls.each(call,
-        request.data().resources(), one -> List.of(one.resourceType(), one.resourceName()), one -> {
-          ConfigResource resource = resource(one.resourceType(), one.resourceName());
-          List<Change> changes = one.configs().stream()
-              .map(config -> change(resource, config.name(), OpType.forId(config.configOperation()), config.value()))
-              .toList();
-          configs.alter(resource, toStore(cluster, resource, changes), request.data().validateOnly());
-          return altered(one).setErrorMessage(null);
-        }, (one, failure) -> altered(one).setErrorCode(error(one.resourceType(), failure))
-            .setErrorMessage(AdminCalls.message(failure)))));
+    return new IncrementalAlterConfigsResponse(
+        new IncrementalAlterConfigsResponseData().setResponses(calls.eachOfBulk(call,
+            request.data().resources(), one -> List.of(one.resourceType(), one.resourceName()), one -> {
+              ConfigResource resource = resource(one.resourceType(), one.resourceName());
+              List<Change> changes = one.configs().stream()
+                  .map(
+                      config -> change(resource, config.name(), OpType.forId(config.configOperation()), config.value()))
+                  .toList();
+              configs.alter(resource, toStore(cluster, resource, changes), request.data().validateOnly());
+              return altered(one).setErrorMessage(null);
+            }, (one, failure) -> altered(one).setErrorCode(error(one.resourceType(), failure))
+                .setErrorMessage(AdminCalls.message(failure)))));
   }
 
   private static IncrementalAlterConfigsResponseData.AlterConfigsResourceResponse altered(

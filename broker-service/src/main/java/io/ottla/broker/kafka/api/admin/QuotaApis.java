@@ -46,7 +46,8 @@ public final class QuotaApis implements KafkaApi.Family {
   public List<KafkaApi> apis() {
     return List.of(
         calls.api(ApiKeys.DESCRIBE_CLIENT_QUOTAS, 0, 1, DescribeClientQuotasRequest.class, QuotaApis::describe),
-        calls.bulkApi(ApiKeys.ALTER_CLIENT_QUOTAS, 0, 1, AlterClientQuotasRequest.class, this::alter));
+        calls.bulkApi(ApiKeys.ALTER_CLIENT_QUOTAS, 0, 1, AlterClientQuotasRequest.class,
+            _ -> AdminCalls.NO_TIMEOUT, this::alter));
   }
 
   private static DescribeClientQuotasResponse describe(KafkaCall call, AuthorizedAdmin cluster,
@@ -94,7 +95,7 @@ public final class QuotaApis implements KafkaApi.Family {
     cluster.requireOnCluster(AclOperation.ALTER_CONFIGS);
     QuotaAdmin quotas = new QuotaAdmin(cluster);
     return new AlterClientQuotasResponse(new AlterClientQuotasResponseData()
-        .setEntries(calls.each(call, request.data().entries(), entry -> entry.entity(), entry -> {
+        .setEntries(calls.eachOfBulk(call, request.data().entries(), entry -> entry.entity(), entry -> {
           quotas.alter(changes(entry), request.data().validateOnly());
           return result(entry).setErrorMessage(null);
         }, (entry, failure) -> result(entry).setErrorCode(AdminCalls.clusterError(failure))

@@ -52,15 +52,18 @@ public final class TopicApis implements KafkaApi.Family {
 
   @Override
   public List<KafkaApi> apis() {
-    return List.of(calls.bulkApi(ApiKeys.CREATE_TOPICS, 2, 7, CreateTopicsRequest.class, this::createTopics),
-        calls.bulkApi(ApiKeys.DELETE_TOPICS, 1, 6, DeleteTopicsRequest.class, this::deleteTopics),
-        calls.bulkApi(ApiKeys.CREATE_PARTITIONS, 0, 3, CreatePartitionsRequest.class, this::createPartitions));
+    return List.of(calls.bulkApi(ApiKeys.CREATE_TOPICS, 2, 7, CreateTopicsRequest.class,
+        request -> request.data().timeoutMs(), this::createTopics),
+        calls.bulkApi(ApiKeys.DELETE_TOPICS, 1, 6, DeleteTopicsRequest.class,
+            request -> request.data().timeoutMs(), this::deleteTopics),
+        calls.bulkApi(ApiKeys.CREATE_PARTITIONS, 0, 3, CreatePartitionsRequest.class,
+            request -> request.data().timeoutMs(), this::createPartitions));
   }
 
   private CreateTopicsResponse createTopics(KafkaCall call, AuthorizedAdmin cluster, CreateTopicsRequest request) {
     ResponseMemory.charge(call, (long) request.data().topics().size() * SETTINGS_BYTES);
     CreateTopicsResponseData response = new CreateTopicsResponseData();
-    response.topics().addAll(calls.each(call, request.data().timeoutMs(), request.data().topics(), CreatableTopic::name,
+    response.topics().addAll(calls.eachOfBulk(call, request.data().topics(), CreatableTopic::name,
         topic -> create(cluster, topic, request.data().validateOnly()),
         (topic, failure) -> new CreatableTopicResult().setName(topic.name())
             .setErrorCode(AdminCalls.topicError(failure)).setErrorMessage(AdminCalls.message(failure))));
@@ -116,7 +119,7 @@ public final class TopicApis implements KafkaApi.Family {
   private DeleteTopicsResponse deleteTopics(KafkaCall call, AuthorizedAdmin cluster, DeleteTopicsRequest request) {
     TopicAdmin topics = new TopicAdmin(cluster);
     DeleteTopicsResponseData response = new DeleteTopicsResponseData();
-    response.responses().addAll(calls.each(call, request.data().timeoutMs(), request.topics(), topic -> topic,
+    response.responses().addAll(calls.eachOfBulk(call, request.topics(), topic -> topic,
         topic -> delete(topics, topic),
         (topic, failure) -> new DeletableTopicResult().setName(topic.name()).setTopicId(topic.topicId())
             .setErrorCode(AdminCalls.topicError(failure)).setErrorMessage(AdminCalls.message(failure))));
@@ -139,7 +142,7 @@ public final class TopicApis implements KafkaApi.Family {
     TopicAdmin topics = new TopicAdmin(cluster);
     return new CreatePartitionsResponse(new CreatePartitionsResponseData()
         .setResults(
-            calls.each(call, request.data().timeoutMs(), request.data().topics(), topic -> topic.name(), topic -> {
+            calls.eachOfBulk(call, request.data().topics(), topic -> topic.name(), topic -> {
               topics.addPartitions(topic.name(), topic.count(), topic.assignments() == null
                   ? null
                   : topic.assignments().stream().map(CreatePartitionsAssignment::brokerIds).toList(),

@@ -61,6 +61,7 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.UUID;
@@ -262,6 +263,19 @@ final class AdminFixture implements BrokerView, AdminGateway {
     } catch (IOException e) {
       throw new UncheckedIOException(e);
     }
+  }
+
+  @Override
+  public synchronized Optional<List<AdminResponse>> commitAll(List<AdminRequest<?>> all) {
+    if (outage != null || msPerRequest > 0) {
+      return Optional.empty();
+    }
+    Decision<List<AdminResponse>> decision = control.administerAll(all);
+    if (decision.hasRecords()) {
+      append(decision.records().toArray(MetadataRecord[]::new));
+    }
+    decision.value().ifPresent(_ -> requests.addAll(all));
+    return decision.value();
   }
 
   @Override
