@@ -30,6 +30,7 @@ import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
+import java.util.function.Function;
 import java.util.function.IntFunction;
 import java.util.function.LongSupplier;
 import java.util.function.Supplier;
@@ -88,31 +89,38 @@ public final class DirectPartition {
     // The log detects the retry of a batch only if the batch survives a leader change.
     int acks = BatchFormat.isIdempotent(sent, sent.position(), sent.limit()) ? -1 : options.acks();
     LateRetry late = findLateRetry(sent);
-    RetryComparison retry =
-        compare(sent, late == null ? openOriginal(sent) : late.original(), decompression, options.memory());
-    if (late != null && retry.sameRecords()) {
-      return partition.appendUnflushed(acks, options.timeoutMs(), startNanos,
-          () -> partition.appendLocked(sent, sent, nowMs, acks, leader -> checked(late.decide(leader), sent, retry)));
-    }
-    Supplier<DelayedProduce> append;
+    ProducerBatch original = late == null ? openOriginal(sent) : late.original();
+    ByteBuffer batch;
     try {
-      ByteBuffer batch = BatchFormat.compression(sent) == Compression.NONE
+      batch = BatchFormat.compression(sent) == Compression.NONE
           ? StoredForm.of(sent, log.config(), nowMs, options.memory())
           : decompression.run(() -> StoredForm.of(sent, log.config(), nowMs, options.memory()));
-      OttlaException invalid = valueCheck == null ? null : failureOf(valueCheck, sent);
-      append = () -> partition.appendLocked(batch, batch, nowMs, acks,
-          leader -> checked(append(leader, batch, acks, oldest, invalid, guard), sent, retry));
     } catch (OttlaException e) {
       // A retry of a batch that is in the log succeeds even if the batch has since become too large or too old. The
-      // exception is a batch without timestamps, whose response would require decoding the rejected records.
-      if (!isInLog(sent) || LeaderTime.isMissing(sent, sent.position())) {
+      // exceptions are the batches whose response or comparison would require decoding the rejected records.
+      if ((late == null && !isInLog(sent)) || LeaderTime.isMissing(sent, sent.position())) {
         throw e;
       }
-      append = () -> partition.appendLocked(sent, sent, nowMs, acks, leader -> checked(leader.append(sent, acks, _ -> {
+      RetryComparison retry = compare(sent, original, null, options.memory());
+      if (original != null && !retry.sameRecords()) {
         throw e;
-      }), sent, retry));
+      }
+      return partition.appendUnflushed(acks, options.timeoutMs(), startNanos, () -> partition.appendLocked(sent, sent,
+          nowMs, acks, leader -> checked(late != null ? late.decide(leader) : leader.append(sent, acks, _ -> {
+            throw e;
+          }), sent, retry)));
     }
-    return partition.appendUnflushed(acks, options.timeoutMs(), startNanos, append);
+    RetryComparison retry = compare(sent, original, decompression, options.memory());
+    OttlaException invalid = valueCheck == null ? null : failureOf(valueCheck, sent);
+    Function<LeaderReplica, AppendDecision> decide = late != null && retry.sameRecords() ? late::decide
+        : leader -> append(leader, batch, acks, oldest, invalid, guard);
+    return partition.appendUnflushed(acks, options.timeoutMs(), startNanos,
+        () -> partition.appendLocked(batch, batch, nowMs, acks, leader -> checked(decide.apply(leader), sent, retry)));
+  }
+
+  /** Returns whether an append of this batch would search the log for its original. Never blocks. */
+  public boolean needsSearch(ByteBuffer batch) {
+    return LateRetry.overtakingProducer(batch, log) != null;
   }
 
   /** Returns whether the batch may repeat the sequence numbers of a batch in an open transaction. Never blocks. */
@@ -137,8 +145,8 @@ public final class DirectPartition {
     return original != null && producer != null && producer.isOpenAt(original.firstOffset()) ? original : null;
   }
 
-  private RetryComparison compare(ByteBuffer sent, @Nullable ProducerBatch original, DecompressionLimit decompression,
-      HeldMemory memory) {
+  private RetryComparison compare(ByteBuffer sent, @Nullable ProducerBatch original,
+      @Nullable DecompressionLimit decompression, HeldMemory memory) {
     if (original == null || !replica.leads()) { // any other replica rejects the batch, and its log may be closed
       return RetryComparison.NOT_COMPARED;
     }

@@ -31,9 +31,14 @@ import org.jspecify.annotations.Nullable;
 record RetryComparison(long offset, boolean sameRecords) {
   static final RetryComparison NOT_COMPARED = new RetryComparison(-1, false);
 
-  /** Reads the original batch. It can decompress both batches, so the caller must not hold the replica's lock. */
+  /**
+   * Reads the original batch. It can decompress both batches, so the caller must not hold the replica's lock.
+   *
+   * @param decompression null if the sent batch has failed its validation. Its records can then expand to any size, so
+   *     only its bytes are compared.
+   */
   static RetryComparison compare(ByteBuffer sent, ProducerBatch original, PartitionLog log,
-      DecompressionLimit decompression, RecordMemory memory) {
+      @Nullable DecompressionLimit decompression, RecordMemory memory) {
     long offset = original.firstOffset();
     LogSlice slice;
     try {
@@ -44,9 +49,14 @@ record RetryComparison(long offset, boolean sameRecords) {
     if (slice.isEmpty()) {
       return NOT_COMPARED; // the log was truncated
     }
-    ByteBuffer stored = log.reader().verified(slice);
-    return new RetryComparison(offset,
-        payload(sent).equals(payload(stored)) || decompression.run(() -> decodeEqually(sent, stored, memory)));
+    Runnable release = memory.reserve(slice.sizeInBytes());
+    try {
+      ByteBuffer stored = log.reader().verified(slice);
+      return new RetryComparison(offset, payload(sent).equals(payload(stored))
+          || (decompression != null && decompression.run(() -> decodeEqually(sent, stored, memory))));
+    } finally {
+      release.run();
+    }
   }
 
   /**

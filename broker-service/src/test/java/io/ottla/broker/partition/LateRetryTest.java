@@ -10,7 +10,10 @@ import io.ottla.broker.log.MemoryDisk;
 import io.ottla.broker.log.PartitionLog;
 import io.ottla.broker.log.producer.ProducerBatch;
 import io.ottla.common.record.AppendLimits;
+import io.ottla.common.record.BatchCompression;
 import io.ottla.common.record.BatchFormat;
+import io.ottla.common.record.Compression;
+import io.ottla.common.record.RecordMemory;
 import java.nio.ByteBuffer;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
@@ -26,7 +29,7 @@ class LateRetryTest {
   }
 
   private static ByteBuffer batch(int number) {
-    return Batches.produced(Batches.NOW, 7, 0, 3 * number, "a", "b", "c");
+    return Batches.produced(Batches.NOW, 7, 0, 3 * number, "a", "b", "c".repeat(100));
   }
 
   private void lead(int epoch, int batches) {
@@ -57,6 +60,15 @@ class LateRetryTest {
     lead(3, 1);
     assertThat(find(batch(8))).isEqualTo(new LateRetry(new ProducerBatch(24, 26, 24, 26), 3));
     assertThat(find(batch(20))).isNull();
+  }
+
+  @Test
+  void aBatchThatFailedItsValidationIsComparedWithoutBeingDecoded() {
+    lead(1, 10);
+    ProducerBatch original = new ProducerBatch(0, 2, 0, 2);
+    assertThat(RetryComparison.compare(batch(0), original, log, null, RecordMemory.UNLIMITED).sameRecords()).isTrue();
+    assertThat(RetryComparison.compare(BatchCompression.recompress(batch(0), Compression.GZIP), original, log, null,
+        RecordMemory.UNLIMITED).sameRecords()).isFalse();
   }
 
   @Test

@@ -79,8 +79,10 @@ final class QueuedProduce {
           BATCH_COST + (BatchFormat.compression(batch) == Compression.NONE ? batch.remaining() : EventLoop.MAX_BYTES);
       resolve(i);
       Target target = targets[i];
-      // Validation never runs on the event loop.
-      cost += target != null && isValidated(target.topic()) ? EventLoop.MAX_BYTES : 0;
+      // Validation and searches of the log never run on the event loop.
+      if (target != null && (isValidated(target.topic()) || target.partition().needsSearch(batch))) {
+        cost += EventLoop.MAX_BYTES;
+      }
     }
   }
 

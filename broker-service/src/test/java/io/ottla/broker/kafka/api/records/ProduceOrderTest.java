@@ -9,10 +9,14 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.ottla.broker.log.Batches;
 import io.ottla.common.process.EventLoop;
+import io.ottla.common.record.BatchCompression;
+import io.ottla.common.record.Compression;
+import io.ottla.common.record.Expansion;
 import java.nio.ByteBuffer;
 import java.util.List;
 import java.util.Random;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Supplier;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.apache.kafka.common.message.ProduceResponseData.PartitionProduceResponse;
@@ -197,6 +201,20 @@ class ProduceOrderTest {
     assertThat(error(client.produce("t", Batches.produced(TestBroker.NOW, PRODUCER, 0, 1, "different"))))
         .isEqualTo(OUT_OF_ORDER_SEQUENCE_NUMBER);
     assertThat(written("t")).hasSize(8);
+  }
+
+  /** Decoding the records of an invalid batch could exhaust the heap. */
+  @Test
+  void anOldSequenceDoesNotLetAnInvalidBatchPastItsValidation() {
+    broker.create("t", 1);
+    Supplier<ByteBuffer> first = () -> Batches.produced(TestBroker.NOW, PRODUCER, 0, 0, "x".repeat(1_000));
+    client.produce("t", first.get());
+    send(1, 2, 3, 4, 5, 6);
+    ByteBuffer bomb = BatchCompression.recompress(
+        Batches.produced(TestBroker.NOW, PRODUCER, 0, 0, "x".repeat(2 * Expansion.USUAL_BYTES)), Compression.ZSTD);
+    assertThat(error(client.produce("t", bomb))).isEqualTo(Errors.MESSAGE_TOO_LARGE);
+    assertThat(error(client.produce("t", BatchCompression.recompress(first.get(), Compression.ZSTD)))).isEqualTo(NONE);
+    assertThat(written("t")).hasSize(7);
   }
 
   @Test
