@@ -1,9 +1,7 @@
 package io.ottla.broker.storage;
 
 import io.ottla.broker.log.port.NewPartition;
-import io.ottla.common.process.NodeThreads;
 import java.io.IOException;
-import java.io.UncheckedIOException;
 import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
 import java.nio.file.Files;
@@ -11,13 +9,6 @@ import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import java.util.HashMap;
 import java.util.Map;
-import java.util.Queue;
-import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CompletionException;
-import java.util.concurrent.ConcurrentLinkedQueue;
-import java.util.concurrent.Executor;
-import java.util.concurrent.Executors;
-import java.util.stream.Stream;
 
 /**
  * Creates the directories of new replicas in a batch. Concurrent flushes share the file system's journal commits, so a
@@ -25,22 +16,11 @@ import java.util.stream.Stream;
  * which is written and flushed once. That is safe because a checkpoint is always replaced, never modified in place.
  */
 final class NewDirectories {
-  private static final int MAX_THREADS = 32;
-  /** Uses platform threads, because file I/O would block the carrier threads of virtual threads. */
-  private static final Executor THREADS = Executors.newCachedThreadPool(NodeThreads.daemons("ottla-io-create"));
-
-  private final Map<Path, NewPartition> wanted;
   private final Map<Content, Path> originals = new HashMap<>();
 
   private record Content(String name, ByteBuffer bytes) {}
 
-  @FunctionalInterface
-  private interface Step {
-    void at(Path path, NewPartition content) throws IOException;
-  }
-
   private NewDirectories(Map<Path, NewPartition> wanted) {
-    this.wanted = wanted;
     wanted.forEach((path, content) -> content.checkpoints()
         .forEach((name, bytes) -> originals.putIfAbsent(new Content(name, ByteBuffer.wrap(bytes)), path)));
   }
@@ -54,9 +34,9 @@ final class NewDirectories {
   static void create(Map<Path, NewPartition> wanted) throws IOException {
     NewDirectories all = new NewDirectories(wanted);
     // Create all files first: one flush then also commits the changes in the other directories.
-    all.each(all::createFiles);
-    all.each(all::linkFiles);
-    all.each(all::flush);
+    ConcurrentFiles.each(wanted, all::createFiles);
+    ConcurrentFiles.each(wanted, all::linkFiles);
+    ConcurrentFiles.each(wanted, all::flush);
   }
 
   private void createFiles(Path path, NewPartition content) throws IOException {
@@ -106,32 +86,6 @@ final class NewDirectories {
   private static void flush(Path path, StandardOpenOption how) throws IOException {
     try (FileChannel channel = FileChannel.open(path, how)) {
       channel.force(true);
-    }
-  }
-
-  /** Runs a step for all directories concurrently, and waits for every thread. */
-  private void each(Step step) throws IOException {
-    Queue<Map.Entry<Path, NewPartition>> left = new ConcurrentLinkedQueue<>(wanted.entrySet());
-    try {
-      CompletableFuture.allOf(Stream.generate(() -> CompletableFuture.runAsync(() -> run(step, left),
-          THREADS)).limit(Math.min(wanted.size(), MAX_THREADS)).toArray(CompletableFuture[]::new))
-          .join();
-    } catch (CompletionException e) {
-      if (e.getCause() instanceof UncheckedIOException failed) {
-        throw failed.getCause();
-      }
-      throw e;
-    }
-  }
-
-  private static void run(Step step, Queue<Map.Entry<Path, NewPartition>> left) {
-    try {
-      for (var one = left.poll(); one != null; one = left.poll()) {
-        step.at(one.getKey(), one.getValue());
-      }
-    } catch (IOException e) {
-      left.clear(); // stops the other threads
-      throw new UncheckedIOException(e);
     }
   }
 }

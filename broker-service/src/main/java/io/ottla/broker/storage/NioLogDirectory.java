@@ -22,6 +22,7 @@ import java.nio.file.StandardOpenOption;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Comparator;
+import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -297,9 +298,11 @@ public final class NioLogDirectory implements LogDirectory {
       moved.add(rename(pathOf(id), DELETED_SUFFIX));
     }
     checkpoints.flush();
-    for (Path path : moved) {
-      remove(path);
+    Map<Path, List<Path>> files = new HashMap<>();
+    for (Path path : moved) { // one at a time, because a listing needs a file descriptor
+      files.put(path, reserve.runWithRetry(() -> filesIn(path)));
     }
+    ConcurrentFiles.each(files, NioLogDirectory::remove);
   }
 
   @Override
@@ -350,7 +353,11 @@ public final class NioLogDirectory implements LogDirectory {
   }
 
   private void remove(Path path) throws IOException {
-    for (Path file : reserve.runWithRetry(() -> filesIn(path))) {
+    remove(path, reserve.runWithRetry(() -> filesIn(path)));
+  }
+
+  private static void remove(Path path, List<Path> files) throws IOException {
+    for (Path file : files) {
       Files.delete(file);
     }
     Files.delete(path);
