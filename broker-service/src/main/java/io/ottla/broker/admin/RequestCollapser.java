@@ -76,9 +76,11 @@ final class RequestCollapser {
   }
 
   private List<Item> take(MetadataImage image) {
-    int maxItems = Math.min(TopicBatch.MAX_ITEMS, MAX_SCANNED_TOPICS / (image.topicCount() + 1));
     List<Item> items = new ArrayList<>(List.of(queue.remove()));
     AdminRequest<?> first = items.getFirst().request();
+    int maxItems = first instanceof CreateTopicRequest
+        ? Math.min(TopicBatch.MAX_ITEMS, MAX_SCANNED_TOPICS / (image.topicCount() + 1))
+        : TopicBatch.MAX_ITEMS;
     long partitions = partitions(first, image);
     for (Item next = queue.peek(); next != null && items.size() < maxItems; next = queue.peek()) {
       partitions += partitions(next.request(), image);

@@ -26,6 +26,8 @@ import org.jspecify.annotations.Nullable;
 /** Operations on topics and their partitions: metadata, creation, deletion, reassignment and leader election. */
 public final class TopicAdmin {
   private final AuthorizedAdmin cluster;
+  /** Whether a deletion of this request has already waited for the latest metadata. */
+  private volatile boolean caughtUp;
 
   public TopicAdmin(AuthorizedAdmin cluster) {
     this.cluster = cluster;
@@ -105,8 +107,9 @@ public final class TopicAdmin {
   /** Deletes the topic with this id, but never a later topic of the same name. Returns the topic's name. */
   public String delete(UUID id) {
     cluster.requireLevel(MetadataLevel.KAFKA_PROTOCOL, "Deleting a topic by id");
-    if (cluster.image().topic(id).isEmpty()) {
+    if (!caughtUp && cluster.image().topic(id).isEmpty()) {
       cluster.requireLatest();
+      caughtUp = true;
     }
     String name = cluster.topic(id).name();
     cluster.administer(new DeleteTopicRequest(name, id));

@@ -18,6 +18,7 @@ import io.ottla.common.metadata.registry.SchemaType;
 import io.ottla.common.security.Acl;
 import io.ottla.common.security.AclOperation;
 import io.ottla.common.security.ApiKey;
+import io.ottla.common.security.Caller;
 import io.ottla.common.security.PatternType;
 import io.ottla.common.security.Permission;
 import io.ottla.common.security.QuotaEntity;
@@ -26,6 +27,8 @@ import io.ottla.common.time.MonotonicClock;
 import io.ottla.common.wire.QuorumMessages.CredentialsChanged;
 import io.ottla.common.wire.QuorumMessages.CredentialsResponse;
 import io.ottla.common.wire.admin.AdminCall;
+import io.ottla.common.wire.admin.AdminRequest;
+import io.ottla.common.wire.admin.AdminResponse;
 import io.ottla.common.wire.admin.AlterSecurityRequest;
 import io.ottla.common.wire.admin.AlterSecurityRequest.QuotaChange;
 import io.ottla.common.wire.admin.AlterSecurityRequest.UserAction;
@@ -38,11 +41,13 @@ import io.ottla.common.wire.admin.CreateTopicRequest;
 import io.ottla.common.wire.admin.CreateTopicResponse;
 import io.ottla.common.wire.admin.DecommissionBrokerRequest;
 import io.ottla.common.wire.admin.DecommissionBrokerResponse;
+import io.ottla.common.wire.admin.DeleteTopicRequest;
 import io.ottla.common.wire.admin.ElectLeadersRequest;
 import io.ottla.common.wire.admin.ElectLeadersResponse;
 import io.ottla.common.wire.admin.ReassignPartitionsRequest;
 import io.ottla.common.wire.admin.ReassignPartitionsResponse;
 import io.ottla.common.wire.admin.RegisterSchemaRequest;
+import io.ottla.common.wire.admin.TopicBatch;
 import io.ottla.common.wire.admin.UnregisterBrokerRequest;
 import io.ottla.common.wire.broker.EndpointWire;
 import io.ottla.common.wire.broker.HeartbeatRequest;
@@ -58,8 +63,10 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.UUID;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.function.Function;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -101,7 +108,8 @@ final class AdminEndpointsTest {
             Map.entry("controller.quorum.initial.voters", "1@127.0.0.1:" + port),
             Map.entry("log.dirs", path.toString()),
             Map.entry("broker.session.timeout.ms", "120000"), Map.entry("min.insync.replicas", "1"),
-            Map.entry("default.replication.factor", "1"))),
+            Map.entry("authorizer", "acl"), Map.entry("authentication.mechanisms", "basic"),
+            Map.entry("super.users", "User:admin"), Map.entry("default.replication.factor", "1"))),
         server, RuntimeObserver.NONE, MonotonicClock.system(), (thread, cause) -> {
           throw new AssertionError(thread + " failed", cause);
         }, NodeFaults.OFF);
@@ -161,6 +169,26 @@ final class AdminEndpointsTest {
           new RegisterSchemaRequest(subject, content, MetadataImage.EMPTY.registry().revisions(subject, List.of())));
 
       assertThat(response.ok()).as("subject %s", subject).isTrue();
+    }
+  }
+
+  @Test
+  void theItemsOfABatchShareOneEntry() throws Exception {
+    List<AlterTopicConfigsRequest.Change> changes = List.of(new AlterTopicConfigsRequest.Change("retention.ms", "5"));
+    long previous = 0;
+    for (Function<String, AdminRequest<?>> request : List.<Function<String, AdminRequest<?>>>of(
+        name -> new CreateTopicRequest(name, 1, 1, null, Map.of(), false),
+        name -> new AlterTopicConfigsRequest(name, changes, false), DeleteTopicRequest::new)) {
+      AdminCall call = AdminCall.of(request.apply("a"));
+      refused(TopicBatch.path(call), TopicBatch.of(List.of(request.apply("a"), request.apply("?")), null),
+          call == AdminCall.CREATE_TOPIC ? ErrorCode.INVALID_TOPIC_NAME : ErrorCode.UNKNOWN_TOPIC);
+      refused(TopicBatch.path(call),
+          TopicBatch.of(List.of(request.apply("a")), List.of(new Caller("User:alice", Set.of(), "127.0.0.1"))),
+          ErrorCode.NOT_AUTHORIZED);
+      AdminResponse[] responses = (AdminResponse[]) ok(TopicBatch.path(call),
+          TopicBatch.of(List.of(request.apply("a"), request.apply("b")), null), call.response().arrayType());
+      assertThat(responses[0].metadataIndex()).isEqualTo(responses[1].metadataIndex()).isGreaterThan(previous);
+      previous = responses[0].metadataIndex();
     }
   }
 

@@ -463,6 +463,10 @@ public final class ControllerClient implements ControllerCalls, AutoCloseable {
           "the controller's response was lost, and the retry was not authorized; this request itself may have removed "
               + "the permission");
     }
+    if (call.request() instanceof TopicBatch && progress.uncertain) {
+      throw new OttlaException(ErrorCode.INDETERMINATE,
+          "the controller's response was lost, and the retry of the batch was rejected: " + error.message());
+    }
     throw new OttlaException(error.code(), error.message());
   }
 

@@ -173,7 +173,9 @@ public final class AdminCalls {
 
   private static <T, R> List<R> concurrently(KafkaCall call, int threads, Collection<T> items, Function<T, ?> key,
       Function<T, R> action, BiFunction<T, OttlaException, R> failed) {
-    ResponseMemory.charge(call, (long) items.size() * RESULT_BYTES + Math.min(threads, items.size()) * THREAD_BYTES);
+    // A small request stays uncharged, so that an operator can act while the memory budget is exhausted.
+    int chargedThreads = Math.max(0, Math.min(threads, items.size()) - ITEMS_PER_BROKER);
+    ResponseMemory.charge(call, (long) items.size() * RESULT_BYTES + chargedThreads * THREAD_BYTES);
     Collection<List<T>> byKey =
         items.stream().collect(Collectors.groupingBy(key, LinkedHashMap::new, Collectors.toList())).values();
     return byKey.stream().gather(Gatherers.<List<T>, R>mapConcurrent(threads, same -> {
