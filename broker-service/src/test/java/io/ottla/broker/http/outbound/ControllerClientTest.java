@@ -230,6 +230,17 @@ class ControllerClientTest {
   }
 
   @Test
+  void aRejectedBatchHasAnUnknownOutcomeAfterALostResponse() {
+    first.stubFor(post(CREATE + "/batch").willReturn(aResponse().withFault(Fault.CONNECTION_RESET_BY_PEER)));
+    second.stubFor(post(CREATE + "/batch").willReturn(refusal(ErrorCode.TOPIC_EXISTS)));
+    try (ControllerClient both = client(first.port(), second.port())) {
+      Runnable send = () -> both.administerAll(List.of(creationWithId()), null);
+      assertThat(failure(send)).isEqualTo(ErrorCode.INDETERMINATE);
+      assertThat(failure(send)).as("without a lost response").isEqualTo(ErrorCode.TOPIC_EXISTS);
+    }
+  }
+
+  @Test
   void aCreationWithoutOneIsUnknownThen() {
     first.stubFor(post(CREATE).willReturn(aResponse().withFault(Fault.CONNECTION_RESET_BY_PEER)));
     second.stubFor(post(CREATE).willReturn(created()));
