@@ -21,7 +21,7 @@ import org.jspecify.annotations.Nullable;
  */
 public record ProducerEntry(short epoch, List<ProducerBatch> batches, long openOffset, @Nullable LastMarker marker,
     long lastTimestamp) {
-  /** The number of batches retained per producer, which is the number that a producer may have in flight. */
+  /** The number of batches retained per producer, which is the number in flight on one connection. */
   public static final int REMEMBERED = 5;
   public static final long NOT_OPEN = -1;
 

@@ -36,6 +36,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
@@ -66,23 +67,26 @@ public final class DirectGateway {
   public DirectGateway(BrokerView view, Function<TopicIdPartition, @Nullable DirectPartition> hosted,
       ProducerIdSource producerIds, MonotonicClock clock, EventLoop loop, RecordValidator schemas) {
     this(view, hosted, producerIds, clock, loop, schemas,
+        new AppendWorkers(2 * Runtime.getRuntime().availableProcessors()),
         (task, delayMs) -> NodeThreads.startVirtual("ottla-held", () -> {
           Futures.sleep(delayMs);
           task.run();
         }));
   }
 
-  /** @param timer repeats the appends of held requests */
+  /**
+   * @param workers runs the appends that are too expensive for the event loop
+   * @param timer repeats the appends of held requests
+   */
   public DirectGateway(BrokerView view, Function<TopicIdPartition, @Nullable DirectPartition> hosted,
       ProducerIdSource producerIds, MonotonicClock clock, EventLoop loop, RecordValidator schemas,
-      ProduceQueue.Timer timer) {
+      Executor workers, ProduceQueue.Timer timer) {
     this.schemas = schemas;
     this.view = view;
     this.hosted = hosted;
     this.producerIds = ProducerKind.CLIENT.idsFrom(producerIds);
     this.clock = clock;
-    this.threads =
-        new ProduceQueue.Threads(loop, new AppendWorkers(2 * Runtime.getRuntime().availableProcessors()), timer);
+    this.threads = new ProduceQueue.Threads(loop, workers, timer);
   }
 
   /** Returns a new producer id, or empty if the controllers have not allocated any within a few seconds. */

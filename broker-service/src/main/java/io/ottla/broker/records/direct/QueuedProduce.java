@@ -79,7 +79,7 @@ final class QueuedProduce {
           BATCH_COST + (BatchFormat.compression(batch) == Compression.NONE ? batch.remaining() : EventLoop.MAX_BYTES);
       resolve(i);
       Target target = targets[i];
-      // Validation and searches of the log never run on the event loop.
+      // Validation, and a search of the log that is already known to be needed, run on a worker.
       if (target != null && (isValidated(target.topic()) || target.partition().needsSearch(batch))) {
         cost += EventLoop.MAX_BYTES;
       }

@@ -87,6 +87,7 @@ import java.util.Objects;
 import java.util.OptionalLong;
 import java.util.Queue;
 import java.util.UUID;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
@@ -216,7 +217,12 @@ final class TestBroker implements BrokerView, BrokerStates, AutoCloseable {
       return producerIds.isEmpty() ? OptionalLong.empty() : producerIds.remove();
     }, ticks::incrementAndGet, loop, new RecordValidator(
         new SchemaValidator((_, records) -> rejectedBySchema.addAndGet(records)), RegisteredSchemas.of(this)),
-        (task, delayMs) -> timer.schedule(task, delayMs));
+        TestBroker::runOnWorker, (task, delayMs) -> timer.schedule(task, delayMs));
+  }
+
+  /** Waits for the worker, which could otherwise take the test's next request away from the event loop. */
+  private static void runOnWorker(Runnable task) {
+    CompletableFuture.runAsync(task, Thread.ofPlatform().name("ottla-append")::start).join();
   }
 
   private Access access() {
