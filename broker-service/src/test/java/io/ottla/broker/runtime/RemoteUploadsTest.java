@@ -258,7 +258,9 @@ class RemoteUploadsTest extends SteppedBrokers {
         assertThat(attempts).hasValue(attempt);
         clockMs.addAndGet(backoffMs / 2);
       }
+      await(() -> failedAt(id, clockMs.get()));
     }
+    clockMs.addAndGet(30_000);
     await(() -> requireNonNull(image.remote().topic(topic)).isVerified(0));
   }
 

@@ -28,6 +28,7 @@ final class Downloads<K, V> implements AutoCloseable {
   private static final long FORGET_FAILURE_MS = 30_000;
   private static final int QUEUED_PER_THREAD = 3;
   private static final long IDLE_THREAD_SECONDS = 60;
+  private static final long CLOSE_WAIT_MS = 1_000;
 
   /**
    * @param name the name of the threads
@@ -231,8 +232,14 @@ final class Downloads<K, V> implements AutoCloseable {
     return evicted;
   }
 
+  /** Waits briefly for the interrupted downloads, which could otherwise still create files in the cache. */
   @Override
   public void close() {
     threads.shutdownNow();
+    try {
+      var _ = threads.awaitTermination(CLOSE_WAIT_MS, TimeUnit.MILLISECONDS);
+    } catch (InterruptedException e) {
+      Thread.currentThread().interrupt();
+    }
   }
 }

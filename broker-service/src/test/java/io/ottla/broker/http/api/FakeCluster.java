@@ -325,7 +325,7 @@ final class FakeCluster
     reads.add(command.checkedBy(AccessCheck.NONE));
     awaitRecords(command);
     failIfAsked();
-    List<Record> log = logOf(command.topic());
+    List<Record> log = List.copyOf(logOf(command.topic()));
     long logStart = command.topic().equals(DEAD_LETTERS) ? 0 : this.logStart;
     if (command.from() instanceof OffsetSpec.At at && at.offset() < logStart) {
       throw new OttlaException(ErrorCode.OFFSET_TRIMMED, "Offset " + command.from() + " was removed.");
