@@ -20,10 +20,12 @@ import java.util.List;
 /** A benchmark that yields one table. Its name is also the name of its section in the performance page. */
 record Workload(String name, String description, Measurement measurement) {
   /**
-   * The order in which the workloads run. The comparisons with Kafka are first, and those that share clusters are
-   * adjacent. The failovers are the last of them, because they leave brokers with cold code.
+   * The order in which the workloads run. Those that share clusters are adjacent. The failovers are the last of them,
+   * because they leave brokers with cold code.
    */
   static final List<Workload> ALL = List.of(
+      new Workload("partitions", "Controllers with 100,000 partitions", ScaleRun::measure),
+      new Workload("tails", "3,500 idle live tails", Tails::measure),
       new Workload("start", "The start of three controllers and three brokers", Footprint::start),
       new Workload("idle", "The CPU and memory usage of an idle cluster", Footprint::idle),
       new Workload("produce", "Kafka's Java producer", lab -> new Throughput(lab).produce()),
@@ -34,15 +36,13 @@ record Workload(String name, String description, Measurement measurement) {
       new Workload("create-topics", "One CreateTopics request with 100 topics", TopicCreation::measure),
       new Workload("transactions", "Kafka transactions and atomic writes over HTTP", Transactions::measure),
       new Workload("queues", "Queues over HTTP and share groups", Queues::besideKafka),
-      new Workload("failover", "The write gap after a leader crashes or hangs", Failover::measure),
       new Workload("idempotency", "The cost of idempotency keys", Idempotency::measure),
       new Workload("typed-topics", "The cost of schema validation and encoding", TypedTopics::measure),
       new Workload("ordered-queues", "The cost of ordering a queue by key", Queues::ordered),
       new Workload("http-groups", "The cost of a consumer group over HTTP", HttpReads::measure),
-      new Workload("tails", "5,000 idle live tails", Tails::measure),
+      new Workload("failover", "The write gap after a leader crashes or hangs", Failover::measure),
       new Workload("tiered", "Uploads and cold reads; needs SeaweedFS (weed) on the PATH", TieredStorage::measure),
-      new Workload("tiered-history", "The cost of a tenfold history; needs SeaweedFS too", TieredStorage::history),
-      new Workload("partitions", "Controllers with 100,000 partitions", ScaleRun::measure));
+      new Workload("tiered-history", "The cost of a tenfold history; needs SeaweedFS too", TieredStorage::history));
 
   interface Measurement {
     Table run(Lab lab) throws Exception;

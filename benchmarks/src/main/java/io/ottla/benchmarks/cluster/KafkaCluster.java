@@ -1,5 +1,6 @@
 package io.ottla.benchmarks.cluster;
 
+import io.ottla.cli.local.NodeProcess;
 import io.ottla.cli.local.NodeSpec;
 import io.ottla.cli.local.Ports;
 import java.io.IOException;
@@ -111,7 +112,8 @@ public final class KafkaCluster extends Cluster {
 
   @Override
   ProcessHandle spawn(int nodeId) throws IOException {
-    List<String> command = Stream.of(List.of(Processes.JAVA), heap, FLAGS,
+    // Linux can share CPU time by process session, and each of Ottla's nodes has its own too.
+    List<String> command = Stream.of(NodeProcess.newSession(), List.of(Processes.JAVA), heap, FLAGS,
         List.of("-cp", classPath, "kafka.Kafka", settingsFile(nodeId).toString())).flatMap(List::stream).toList();
     return new ProcessBuilder(command).redirectErrorStream(true)
         .redirectOutput(Redirect.appendTo(directory.resolve(nodeId + ".log").toFile())).start().toHandle();

@@ -33,6 +33,8 @@ import org.HdrHistogram.Histogram;
 
 /** The cost of many idle live tails on one node, and the latency of an active tail beside them. */
 public final class Tails {
+  /** A broker with 20,000 file descriptors accepts this number. */
+  private static final int TAILS = 3_500;
   private static final Duration LIMIT = Duration.ofMinutes(1);
   private static final Shape SHAPE = new Shape(1, 100, 16);
   private static final String CAUGHT_UP = "\"caught_up\":true";
@@ -53,7 +55,7 @@ public final class Tails {
     lab.stopClusters();
     OttlaCluster cluster = lab.newOttla(ClusterSpec.combined(lab.options().basePort(), Map.of()), List.of("-Xmx1g"));
     cluster.start();
-    Table table = new Tails(lab, cluster).measure(lab.options().size(5_000));
+    Table table = new Tails(lab, cluster).measure(lab.options().size(TAILS));
     lab.stopClusters();
     return table;
   }
@@ -86,6 +88,9 @@ public final class Tails {
     String metrics = HttpConnection.once("GET", node.managementUrl() + "/actuator/prometheus", "", LIMIT).ok().text();
     if (!Pattern.compile("ottla_tails\\{.*kind=\"topic\".*} " + tails + "\\b").matcher(metrics).find()) {
       throw new BenchmarkFailure("The broker does not report " + tails + " open tails.");
+    }
+    if (tails == 0) {
+      var _ = latency(); // Otherwise, only this row would measure cold code.
     }
     Percentiles latency = latency();
     table.row(String.format(Locale.ROOT, "%,d", tails), Samples.format(heapMib), Samples.format(cpuPercent),

@@ -109,6 +109,13 @@ public final class Lab {
     return cluster;
   }
 
+  /** Runs a trial for a share of {@code --warmup}, and discards its results. */
+  public void warmUp(double share, Trial<?> trial) throws Exception {
+    for (long deadline = Wait.deadline(share * options.warmup()); System.nanoTime() < deadline;) {
+      trial.run(options.seconds());
+    }
+  }
+
   /** Runs the trials with the usual warm-up. */
   public <T> Rounds<T> alternate(String title, List<Trial<T>> sides) throws Exception {
     return alternate(title, 0.1, sides);
@@ -123,9 +130,7 @@ public final class Lab {
   public <T> Rounds<T> alternate(String title, double warmupShare, List<Trial<T>> sides) throws Exception {
     System.err.println(title);
     for (Trial<T> side : sides) {
-      for (long deadline = Wait.deadline(warmupShare * options.warmup()); System.nanoTime() < deadline;) {
-        side.run(options.seconds());
-      }
+      warmUp(warmupShare, side);
     }
     List<List<T>> results = Stream.<List<T>>generate(ArrayList::new).limit(sides.size()).toList();
     List<Integer> order = IntStream.range(0, sides.size()).boxed().toList();

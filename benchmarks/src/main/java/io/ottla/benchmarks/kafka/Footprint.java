@@ -37,8 +37,8 @@ public final class Footprint {
     List<Trial<Usage>> sides = new ArrayList<>();
     for (Cluster cluster : List.of(lab.newOttla(Map.of()), lab.newKafka(KAFKA_HEAP))) {
       cluster.start();
-      // A sample lasts three times the usual time, because the kernel counts CPU time in ticks of 10 ms.
-      sides.add(seconds -> new Usage(cluster.cpuPercent(3 * seconds), cluster.residentMib()));
+      // A sample lasts twice the usual time, because the kernel counts CPU time in ticks of 10 ms.
+      sides.add(seconds -> new Usage(cluster.cpuPercent(2 * seconds), cluster.residentMib()));
     }
     Wait.seconds(lab.options().warmup() * 0.75); // JIT compilation continues for a while after the start.
     Rounds<Usage> usage = lab.alternate("Idle", 0, sides);

@@ -52,7 +52,8 @@ public final class Throughput {
     List<Cluster> clusters = List.of(lab.ottla(), lab.kafka());
     try (KafkaLoad ottla = KafkaLoad.unkeyed(clusters.getFirst().createTopic(partitions, Map.of()), settings, size);
         KafkaLoad kafka = KafkaLoad.unkeyed(clusters.getLast().createTopic(partitions, Map.of()), settings, size)) {
-      addRow(title, 0, lab.alternate(title, List.of(ottla::stream, kafka::stream)));
+      double warmupShare = partitions > Topic.PARTITIONS ? 0.25 : 0.1;
+      addRow(title, 0, lab.alternate(title, warmupShare, List.of(ottla::stream, kafka::stream)));
     }
   }
 
@@ -75,9 +76,13 @@ public final class Throughput {
   }
 
   public Table httpProduce() throws Exception {
+    // The shared warm-up uses only the Kafka protocol.
+    try (Topic topic = lab.ottla().createTopic();
+        HttpTarget http = HttpLoad.target(lab.ottla().urls(), "--topic", topic.name())) {
+      lab.warmUp(0.75, seconds -> HttpLoad.produce(http, topic, SMALL_REQUESTS.getFirst(), seconds));
+    }
     for (Shape shape : SMALL_REQUESTS) {
-      // The shared warm-up does not use HTTP, so the first shape has a longer one.
-      httpProduce(shape, lab.ottla().urls(), DEFAULT_BATCH_BYTES, shape.equals(SMALL_REQUESTS.getFirst()) ? 0.5 : 0.05);
+      httpProduce(shape, lab.ottla().urls(), DEFAULT_BATCH_BYTES, shape.equals(SMALL_REQUESTS.getFirst()) ? 0.2 : 0.05);
     }
     httpProduce(LARGE_REQUESTS, lab.ottla().urls().subList(0, 1), 256 * KB, 0.1);
     return table;

@@ -21,7 +21,7 @@ public final class Queues {
     WorkQueue kafka = new ShareGroup(new Backlog(lab.kafka(), 0), ShareGroup.Mode.SYNC);
     compare(lab, table, "Queue over HTTP, batches of 100", BATCH, 0.3, http, kafka);
     compare(lab, table, "Queue over HTTP, single messages", 1, 0.1, http, kafka);
-    compare(lab, table, "Share consumer, batches of 100", BATCH, 0.1,
+    compare(lab, table, "Share consumer, batches of 100", BATCH, 0.3,
         new ShareGroup(new Backlog(lab.ottla(), 0), ShareGroup.Mode.DEFAULT),
         new ShareGroup(new Backlog(lab.kafka(), 0), ShareGroup.Mode.DEFAULT));
     return table;

@@ -157,11 +157,10 @@ public final class TieredStorage {
     // Without a short flush interval, a run could end before its first segment is uploaded.
     Topic uploaded = create(Map.of("remote.storage.enable", "true", "remote.flush.ms", "1000"));
     Topic local = create(Map.of());
+    lab.warmUp(0.5, trial(uploaded, 100)); // This cluster has not had the shared warm-up.
     for (int recordBytes : List.of(100, KB)) {
       String title = "HTTP produce " + HttpLoad.describe(new Shape(RECORDS_PER_REQUEST, recordBytes, 8));
-      // This cluster has not had the shared warm-up, so the first shape has a longer one.
-      Rounds<Rate> rounds = lab.alternate(title, recordBytes == KB ? 0.1 : 0.5,
-          List.of(trial(uploaded, recordBytes), trial(local, recordBytes)));
+      Rounds<Rate> rounds = lab.alternate(title, List.of(trial(uploaded, recordBytes), trial(local, recordBytes)));
       table.compare(title + " (records/s)", rounds.higherIsBetter(Rate::perSecond));
     }
   }
