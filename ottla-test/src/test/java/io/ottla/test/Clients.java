@@ -33,7 +33,7 @@ final class Clients {
       producer.send(new ProducerRecord<>("from-kafka", "aborted")).get();
       producer.abortTransaction();
       producer.beginTransaction();
-      producer.send(new ProducerRecord<>("from-kafka", "committed"));
+      producer.send(new ProducerRecord<>("from-kafka", "committed")).get();
       producer.commitTransaction();
     }
     assertThat(consume(bootstrapServers, 2, "from-http", "from-kafka")).containsExactlyInAnyOrder("1", "committed");

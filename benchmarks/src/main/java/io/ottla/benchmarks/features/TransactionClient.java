@@ -43,6 +43,7 @@ interface TransactionClient extends Closeable {
         // The commit fails if a record has failed.
         var _ = producer.send(new ProducerRecord<>(topic, entry.partition(), null, entry.value()));
       }
+      producer.flush(); // Otherwise, a race in the client can send the commit before the records.
       producer.commitTransaction();
     }
 

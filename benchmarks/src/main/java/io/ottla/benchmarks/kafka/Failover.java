@@ -2,7 +2,6 @@ package io.ottla.benchmarks.kafka;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
-import io.ottla.benchmarks.cluster.BenchmarkFailure;
 import io.ottla.benchmarks.cluster.Cluster;
 import io.ottla.benchmarks.cluster.HttpConnection;
 import io.ottla.benchmarks.cluster.OttlaCluster;
@@ -19,6 +18,7 @@ import io.ottla.cli.local.NodeSpec;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
@@ -102,11 +102,13 @@ public final class Failover {
       cluster.launch(leader);
     }
     cluster.awaitReady();
+    // A resumed Kafka broker reports its old end offset until it learns that it is no longer the leader.
+    Wait.until(cluster.name() + " returns all acknowledged records", () -> {
+      Set<String> missing = new HashSet<>(acknowledged);
+      topic.readAll(record -> missing.remove(new String(record.value(), UTF_8)));
+      return missing.isEmpty();
+    });
     cluster.awaitInSync(List.of(topic.name()));
-    topic.readAll(record -> acknowledged.remove(new String(record.value(), UTF_8)));
-    if (!acknowledged.isEmpty()) {
-      throw new BenchmarkFailure(cluster.name() + " lost the acknowledged records " + acknowledged);
-    }
     return gaps;
   }
 

@@ -72,6 +72,7 @@ class NearestReplicaIT {
   private static void commit(KafkaProducer<String, String> producer, String topic, String value) {
     producer.beginTransaction();
     var _ = producer.send(new ProducerRecord<>(topic, value));
+    producer.flush();
     producer.commitTransaction();
   }
 

@@ -87,6 +87,7 @@ final class TransactionEdgeCases {
         if (transaction % 3 == 0) {
           producer.abortTransaction();
         } else {
+          producer.flush();
           producer.commitTransaction();
           committed.addAll(sent);
         }
