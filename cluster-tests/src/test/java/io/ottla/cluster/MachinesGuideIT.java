@@ -25,6 +25,7 @@ import org.junit.jupiter.api.condition.EnabledOnOs;
 import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.api.io.CleanupMode;
 import org.junit.jupiter.api.io.TempDir;
+import org.springframework.util.FileSystemUtils;
 
 /**
  * Follows the guide for installing on machines, from the archive. Each machine is a directory and a loopback address.
@@ -35,6 +36,8 @@ import org.junit.jupiter.api.io.TempDir;
 class MachinesGuideIT {
   private static final Pattern PORT = Pattern.compile("(?<=[:=])(8082|909[0-4])\\b");
   private static final Path SYSTEMD_ANALYZE = Path.of("/usr/bin/systemd-analyze");
+  private static final String USER_HOME = "export HOME=$PWD/user\n";
+  private static final String CONNECT = "Connect as the administrator";
   private static final int MINUTES = 4;
 
   private final FreePorts freePorts = new FreePorts();
@@ -45,23 +48,22 @@ class MachinesGuideIT {
 
   @AfterEach
   void killNodes() {
-    nodes.values().forEach(node -> node.destroyForcibly().onExit().join());
+    nodes.keySet().forEach(this::kill);
   }
 
   @Test
-  void theGuideInstallsAClusterWhoseNodesBehaveAsSystemdExpects() throws Exception {
+  void theGuideInstallsSecuresAndRepairsAClusterWhoseNodesBehaveAsSystemdExpects() throws Exception {
     Files.createSymbolicLink(place.resolve(Release.archive().getFileName()), Release.archive());
     run(place, commands("Create the secrets"), 0);
     for (int n = 1; n <= 3; n++) {
-      for (String name : setUp(n)) {
-        nodes.put(name + "-" + n, start(machine(n), name, n));
-      }
+      startUnits("Set up each machine", n);
     }
     assertThat(nodes).hasSize(6);
-    assertThat(run(machine(1), "export HOME=$PWD/user\n" + local(commands("Check the cluster")), 0))
+    assertThat(run(machine(1), USER_HOME + local(commands("Check the cluster")), 0))
         .contains("\nfirst order\n");
     assertThat(machine(1).resolve("opt/ottla/monitoring/alerts.yml")).isNotEmptyFile();
     assertThat(place.resolve("home")).as("a node needs no home directory").doesNotExist();
+    run(machine(1), USER_HOME + local(commands("Create the credentials")).replace("DNS:", "IP:"), 0);
 
     for (var node : nodes.entrySet()) {
       assertThat(node.getValue().descendants()).as(node.getKey()).isEmpty();
@@ -74,8 +76,56 @@ class MachinesGuideIT {
       assertThat(node.waitFor(MINUTES, TimeUnit.MINUTES) ? node.exitValue() : -1).as(name).isZero();
     }
     killNodes();
+    secure();
+    replaceMachine();
+    killNodes();
     failedStartsNameTheirCause();
     verifyUnit();
+  }
+
+  private void secure() throws Exception {
+    for (int n = 1; n <= 3; n++) {
+      startUnits("Secure each machine", n);
+    }
+    assertThat(asAdministrator("curl -s --cacert ca.crt https://host-2:8082/topics\n"
+        + "until ottla brokers restart-check 103; do sleep 1; done")).contains("\"error_code\":40101");
+  }
+
+  private void replaceMachine() throws Exception {
+    List.of("broker-3", "controller-3").forEach(this::kill);
+    String oldId = directoryId();
+    FileSystemUtils.deleteRecursively(machine(3));
+    configure("Set up each machine", 3);
+    startUnits("Secure each machine", 3);
+    asAdministrator("until ottla quorum status | grep -E '^ *3 .*observer'; do sleep 1; done\nOLD_ID=" + oldId + "\n"
+        + commands("Replace a machine"));
+
+    // The old voter is gone, so the remaining machines have a quorum and two replicas only if the new one takes part.
+    List.of("broker-1", "controller-1").forEach(this::kill);
+    assertThat(run(machine(2), local(variables() + """
+        echo 'second order' | ottla produce orders
+        ottla consume orders --from-beginning --values --max 2
+        """), 0)).contains("\nfirst order\n", "\nsecond order\n");
+  }
+
+  private String directoryId() throws IOException {
+    try (Stream<Path> files = Files.walk(machine(3).resolve("var/lib/ottla/controller"))) {
+      return value(Files.readString(files.filter(file -> file.endsWith("meta.properties")).findFirst().orElseThrow()),
+          "directory.id");
+    }
+  }
+
+  private void kill(String node) {
+    requireNonNull(nodes.get(node)).destroyForcibly().onExit().join();
+  }
+
+  private String asAdministrator(String script) throws Exception {
+    return run(machine(1), local(USER_HOME + commands(CONNECT) + "\n" + script), 0);
+  }
+
+  private static String variables() throws IOException {
+    return commands(CONNECT).lines().filter(line -> line.startsWith("export "))
+        .collect(Collectors.joining("\n", USER_HOME, "\n"));
   }
 
   private void failedStartsNameTheirCause() throws Exception {
@@ -100,15 +150,21 @@ class MachinesGuideIT {
     return place.resolve("machine-" + n);
   }
 
-  /** Returns the names of the units that the guide has started. */
-  private List<String> setUp(int n) throws Exception {
+  private void startUnits(String heading, int n) throws Exception {
+    for (String name : configure(heading, n)) {
+      nodes.put(name + "-" + n, start(machine(n), name, n));
+    }
+  }
+
+  /** Runs a section on one machine, and returns the names of the units that it starts or restarts. */
+  private List<String> configure(String heading, int n) throws Exception {
     Files.createDirectories(machine(n).resolve("opt"));
     Files.createDirectories(machine(n).resolve("etc/systemd/system"));
     String output = run(machine(n), """
         useradd() { :; }
-        systemctl() { if [ "$1" = enable ]; then printf 'started %%s\\n' "${@:3}"; fi; }
+        systemctl() { case $1 in enable | restart) printf 'started %%s\\n' "${@:2}" ;; esac; }
         VERSION=%s N=%d
-        """.formatted(Release.VERSION, n) + commands("Set up each machine").replace(" -g ottla ", " "), 0);
+        """.formatted(Release.VERSION, n) + commands(heading).replace(" -g ottla ", " "), 0);
     return output.lines().filter(line -> line.startsWith("started ottla@"))
         .map(line -> line.substring(line.indexOf('@') + 1)).toList();
   }
@@ -143,7 +199,8 @@ class MachinesGuideIT {
 
   private static String commands(String heading) throws IOException {
     String guide = Files.readString(ClusterHarness.projectRoot().resolve("docs/guides/machines.md"));
-    return Stream.of(guide.split("\n## ")).filter(section -> section.startsWith(heading)).findFirst().orElseThrow()
+    return Stream.of(guide.replace("\\\n", "").split("\n#+ ")).filter(section -> section.startsWith(heading))
+        .findFirst().orElseThrow()
         .lines().filter(line -> line.startsWith("$ ")).map(line -> line.substring(2)).collect(Collectors.joining("\n"));
   }
 
