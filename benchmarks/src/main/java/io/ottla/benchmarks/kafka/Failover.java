@@ -2,8 +2,10 @@ package io.ottla.benchmarks.kafka;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import io.ottla.benchmarks.cluster.BenchmarkFailure;
 import io.ottla.benchmarks.cluster.Cluster;
 import io.ottla.benchmarks.cluster.HttpConnection;
+import io.ottla.benchmarks.cluster.KafkaCluster;
 import io.ottla.benchmarks.cluster.OttlaCluster;
 import io.ottla.benchmarks.cluster.Processes;
 import io.ottla.benchmarks.cluster.Topic;
@@ -102,14 +104,24 @@ public final class Failover {
       cluster.launch(leader);
     }
     cluster.awaitReady();
-    // A resumed Kafka broker reports its old end offset until it learns that it is no longer the leader.
-    Wait.until(cluster.name() + " returns all acknowledged records", () -> {
-      Set<String> missing = new HashSet<>(acknowledged);
-      topic.readAll(record -> missing.remove(new String(record.value(), UTF_8)));
-      return missing.isEmpty();
-    });
+    if (cluster instanceof KafkaCluster) {
+      // A resumed Kafka broker reports its old end offset until it learns that it is no longer the leader.
+      Wait.until("Kafka returns all acknowledged records", () -> missingRecords().isEmpty());
+    }
     cluster.awaitInSync(List.of(topic.name()));
+    if (cluster instanceof OttlaCluster) {
+      Set<String> missing = missingRecords();
+      if (!missing.isEmpty()) {
+        throw new BenchmarkFailure("Ottla lost the acknowledged records " + missing);
+      }
+    }
     return gaps;
+  }
+
+  private Set<String> missingRecords() throws Exception {
+    Set<String> missing = new HashSet<>(acknowledged);
+    topic.readAll(record -> missing.remove(new String(record.value(), UTF_8)));
+    return missing;
   }
 
   private static void awaitRecords(List<SequentialClient> clients) {
