@@ -23,6 +23,9 @@ final class PeerSession {
   /** After this time, another handshake starts in parallel with the one in progress, which may have been lost. */
   private static final long HANDSHAKE_RETRY_NANOS = TimeUnit.MILLISECONDS.toNanos(500);
   private static final Duration LIMIT = Duration.ofSeconds(3);
+  /** A TLS handshake needs CPU time. On a busy machine, parallel or restarted handshakes would never complete. */
+  private static final long TLS_HANDSHAKE_RETRY_NANOS = TimeUnit.SECONDS.toNanos(3);
+  private static final Duration TLS_LIMIT = Duration.ofSeconds(10);
 
   private final NodeCredentials credentials;
   private final WebClient client;
@@ -97,8 +100,10 @@ final class PeerSession {
         return Mono.just(latest);
       }
       CompletableFuture<Established> handshake = state.handshake;
-      if (handshake == null || handshake.isDone() || System.nanoTime() - state.sinceNanos > HANDSHAKE_RETRY_NANOS) {
-        handshake = begin().timeout(LIMIT).contextWrite(PeerClient::ignoreLateFailures).toFuture();
+      boolean tls = credentials.tls() != null;
+      long retryNanos = tls ? TLS_HANDSHAKE_RETRY_NANOS : HANDSHAKE_RETRY_NANOS;
+      if (handshake == null || handshake.isDone() || System.nanoTime() - state.sinceNanos > retryNanos) {
+        handshake = begin().timeout(tls ? TLS_LIMIT : LIMIT).contextWrite(PeerClient::ignoreLateFailures).toFuture();
         state.handshake = handshake;
         state.sinceNanos = System.nanoTime();
         handshake.thenAccept(state::set);

@@ -2,7 +2,6 @@ package io.ottla.common.http;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.ottla.common.config.NodeSettings;
 import io.ottla.common.fault.NodeFaults;
 import io.ottla.common.memory.HeldMemory;
 import io.ottla.common.memory.MemoryBudget;
@@ -12,7 +11,6 @@ import io.ottla.common.security.node.NodeAuthFailure;
 import io.ottla.common.stream.StreamLoop;
 import io.ottla.common.stream.StreamServer;
 import java.nio.ByteBuffer;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.security.GeneralSecurityException;
 import java.security.KeyPair;
@@ -33,12 +31,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
-import org.springframework.boot.ssl.DefaultSslBundleRegistry;
-import org.springframework.boot.ssl.SslBundle;
 import org.springframework.boot.ssl.pem.PemContent;
-import org.springframework.boot.ssl.pem.PemSslStore;
-import org.springframework.boot.ssl.pem.PemSslStoreBundle;
-import org.springframework.boot.web.server.Ssl.ClientAuth;
 import reactor.netty.resources.LoopResources;
 
 /** Only the nodes' clocks pass the expiry, so the JDK accepts every handshake, as it does when it resumes a session. */
@@ -54,11 +47,6 @@ class CertificateExpiryTest {
   @BeforeEach
   void createKey() throws GeneralSecurityException {
     key = KeyPairGenerator.getInstance("EC").generateKeyPair();
-  }
-
-  private X509Certificate certificate(String subject, String issuer, int toYear) throws GeneralSecurityException {
-    return PemContent.of(DatedCertificates.certificate(key, subject, issuer, 2020, toYear)).getCertificates()
-        .getFirst();
   }
 
   /**
@@ -81,7 +69,8 @@ class CertificateExpiryTest {
           Integer.parseInt(parts[2]))).getCertificates());
     }
     ChainExpiry expiry =
-        new ChainExpiry(Map.of(new X500Principal("CN=root"), List.of(certificate("root", "root", 2049))));
+        new ChainExpiry(Map.of(new X500Principal("CN=root"),
+            List.of(new TlsNodes(directory, key).certificate("root", "root", 2049))));
     assertThat(Instant.ofEpochMilli(expiry.of(chain)))
         .isEqualTo(Instant.parse(year + "-01-01T00:00:00Z"));
   }
@@ -134,14 +123,6 @@ class CertificateExpiryTest {
   }
 
   private NodeCredentials node(Supplier<Instant> clock) throws Exception {
-    Path secret = Files.writeString(directory.resolve("secret"), "long enough for a secret between nodes");
-    SslBundle bundle = SslBundle.of(new PemSslStoreBundle(
-        PemSslStore.of(List.of(certificate("localhost", "root", 2048)), key.getPrivate()),
-        PemSslStore.of(List.of(certificate("root", "root", 2049)), null)));
-    return NodeCredentials.load(
-        NodeSettings.read(Map.of("process.roles", "broker", "node.id", "1", "controller.quorum.bootstrap.servers",
-            "127.0.0.1:1", "broker.secret.file", secret.toString(), "ssl.bundle.internal", "nodes")),
-        name -> new Tls("ssl.bundle.internal", name, new DefaultSslBundleRegistry(name, bundle), ClientAuth.NEED,
-            clock::get, (_, _) -> {}));
+    return new TlsNodes(directory, key).node(clock);
   }
 }

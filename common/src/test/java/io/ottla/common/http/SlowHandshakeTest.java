@@ -1,0 +1,65 @@
+package io.ottla.common.http;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.ottla.common.fault.NodeFaults;
+import java.io.IOException;
+import java.net.InetAddress;
+import java.net.ServerSocket;
+import java.net.Socket;
+import java.nio.file.Path;
+import java.security.KeyPairGenerator;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.concurrent.Callable;
+import java.util.concurrent.FutureTask;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import reactor.netty.resources.LoopResources;
+
+/** A relay delays each new connection, as a peer that is short of CPU time delays its TLS handshakes. */
+@Tag("extended")
+class SlowHandshakeTest {
+  private static final Duration DELAY = Duration.ofSeconds(4);
+
+  @Test
+  void aSessionStartsAlthoughItsHandshakeOutlastsEveryRequest(@TempDir Path directory) throws Exception {
+    TlsNodes nodes = new TlsNodes(directory, KeyPairGenerator.getInstance("EC").generateKeyPair());
+    LoopResources loops = PeerClient.loops("test", 1);
+    try (NodeCredentials callee = nodes.node(Instant::now);
+        NodeCredentials caller = nodes.node(Instant::now);
+        InternalServer server = InternalServer.start("127.0.0.1", 0, callee);
+        ServerSocket relay = new ServerSocket(0, 50, InetAddress.getLoopbackAddress());
+        PeerClient client =
+            new PeerClient("test", "localhost", relay.getLocalPort(), 8, loops, NodeFaults.OFF, caller)) {
+      server.route("GET", "/x", (_, out) -> InternalExchange.reply(out, ""));
+      inBackground(() -> relayNext(relay, server.port()));
+
+      int status = 0;
+      for (int attempt = 0; attempt < 60 && status != 200; attempt++) {
+        status = client.get("/x", Duration.ofMillis(500)).thenApply(PeerResponse::status).exceptionally(_ -> 0).get();
+      }
+
+      assertThat(status).isEqualTo(200);
+    } finally {
+      loops.dispose();
+    }
+  }
+
+  private static long relayNext(ServerSocket relay, int port) throws IOException, InterruptedException {
+    try (Socket from = relay.accept()) {
+      inBackground(() -> relayNext(relay, port));
+      Thread.sleep(DELAY);
+      try (Socket to = new Socket(InetAddress.getLoopbackAddress(), port)) {
+        inBackground(() -> to.getInputStream().transferTo(from.getOutputStream()));
+        return from.getInputStream().transferTo(to.getOutputStream());
+      }
+    }
+  }
+
+  /** Ignores the exception with which the task ends when its socket is closed. */
+  private static void inBackground(Callable<Long> task) {
+    Thread.startVirtualThread(new FutureTask<>(task));
+  }
+}
