@@ -11,9 +11,11 @@ import io.ottla.broker.http.api.Warnings;
 import io.ottla.broker.http.api.docs.ApiDoc;
 import io.ottla.broker.http.api.docs.ResponseHeader;
 import io.ottla.broker.http.api.records.read.DecodeParameter;
+import io.ottla.broker.http.api.records.read.ReadParameters;
 import io.ottla.broker.records.decode.DecodeMode;
 import io.ottla.broker.records.decode.Decodings;
 import io.ottla.broker.records.filter.RecordFilter;
+import io.ottla.broker.records.search.SearchQuery;
 import io.ottla.broker.records.search.SearchScan;
 import io.ottla.broker.records.search.TopicSearch;
 import io.ottla.broker.records.tail.AuthorizedTail;
@@ -93,7 +95,17 @@ public final class SearchController {
   @Parameter(name = "timeout", in = ParameterIn.QUERY,
       description = "The search ends after this many milliseconds.",
       schema = @Schema(implementation = Integer.class, minimum = "0", maximum = "60000", defaultValue = "30000"))
+  @Parameter(name = "text", in = ParameterIn.QUERY,
+      description = "Only the records that have this text in the key, the value or a header, in any case.",
+      schema = @Schema(implementation = String.class))
+  @Parameter(name = "order", in = ParameterIn.QUERY,
+      description = "With `newest`, the newest matches of all partitions come first.",
+      schema = @Schema(implementation = String.class, defaultValue = "offset", allowableValues = {"offset", "newest"}))
+  @Parameter(name = "end_timestamp", in = ParameterIn.QUERY,
+      description = "The search of each partition ends before its first record at or after this time.",
+      schema = @Schema(implementation = String.class))
   @DecodeParameter.Described
+  @ReadParameters.Isolated
   @ApiResponse(responseCode = "200", description = "The events `progress`, `hit`, `done` and `failure`.",
       content = {@Content(mediaType = TailType.LINES, schema = @Schema(type = "string")),
           @Content(mediaType = TailType.SSE, schema = @Schema(type = "string"))})
@@ -101,23 +113,25 @@ public final class SearchController {
   @GetMapping("/ottla/v1/topics/{topic}/search")
   void search(RequestContext context, @PathVariable String topic, HttpServletRequest request,
       HttpServletResponse response) throws IOException {
-    RecordFilter filter = RecordFilter.parse(Objects.requireNonNullElse(QueryParameters.text(request, "q"), ""));
+    RecordFilter filter = RecordFilter.parse(Objects.requireNonNullElse(QueryParameters.text(request, "q"), ""))
+        .andContains(QueryParameters.text(request, "text"));
     TailType type = Objects.requireNonNullElse(Accept.namedTail(request), TailType.NDJSON);
     EmbeddedFormat format = Objects.requireNonNullElse(QueryParameters.format(request), EmbeddedFormat.AUTO);
     DecodeMode shown = DecodeParameter.mode(request, format);
     // The format affects only how hits are shown, not which records match.
     DecodeMode tested = shown == DecodeMode.NEVER ? DecodeMode.of(DecodeParameter.of(request)) : shown;
-    int maxHits = QueryParameters.number(request, "max_hits", 100, 1, 10_000);
+    SearchQuery query = new SearchQuery(filter, QueryParameters.number(request, "max_hits", 100, 1, 10_000),
+        QueryParameters.isolation(request), SearchStart.endTime(request));
     int timeoutMs = QueryParameters.number(request, "timeout", 30_000, 0, 60_000);
 
     StreamedResponse body = new StreamedResponse(context, type, request);
     AuthorizedTail access = tailFacade.forClient(context, body, List.of(topic), null);
     Runnable release = access::close;
     try {
-      TailSession session = tails.session(List.of(topic), TopicSearch.OPTIONS, access);
+      TailSession session = tails.session(List.of(topic), TopicSearch.options(query.isolation()), access);
       release = session::release;
       TopicImage image = session.topics().getFirst();
-      SearchScan scan = new SearchScan(SearchStart.of(request, image), filter, maxHits);
+      SearchScan scan = SearchStart.scan(request, image, query);
       Caller caller = context.caller();
       searches.acquire(caller);
       release = () -> {

@@ -5,9 +5,14 @@ import io.ottla.broker.http.api.QueryParameters;
 import io.ottla.broker.http.api.records.read.RecordsController;
 import io.ottla.broker.http.api.records.read.TopicCursor;
 import io.ottla.broker.partition.OffsetSpec;
+import io.ottla.broker.records.search.BackwardScan;
+import io.ottla.broker.records.search.ForwardScan;
 import io.ottla.broker.records.search.SearchCursor;
+import io.ottla.broker.records.search.SearchQuery;
+import io.ottla.broker.records.search.SearchScan;
 import io.ottla.common.error.ErrorCode;
 import io.ottla.common.metadata.TopicImage;
+import io.ottla.formats.Timestamps;
 import jakarta.servlet.http.HttpServletRequest;
 import java.util.List;
 import java.util.Map;
@@ -24,10 +29,27 @@ final class SearchStart {
   private SearchStart() {
   }
 
+  static SearchScan scan(HttpServletRequest request, TopicImage topic, SearchQuery query) {
+    return switch (Objects.requireNonNullElse(QueryParameters.text(request, "order"), "offset")) {
+      case "offset" -> new ForwardScan(of(request, topic), query);
+      case "newest" -> new BackwardScan(of(request, topic), query);
+      default -> throw ErrorCode.INVALID_QUERY_PARAMETER.exception("Query parameter 'order' must be offset or newest.");
+    };
+  }
+
+  static OffsetSpec.@Nullable AtTime endTime(HttpServletRequest request) {
+    String time = QueryParameters.text(request, "end_timestamp");
+    try {
+      return time == null ? null : new OffsetSpec.AtTime(Timestamps.parse(time));
+    } catch (IllegalArgumentException e) {
+      throw ErrorCode.INVALID_QUERY_PARAMETER.exception("Query parameter 'end_timestamp': " + e.getMessage() + ".");
+    }
+  }
+
   /**
    * A {@code cursor} overrides {@code offset} and {@code timestamp}, so that a client can append it to its first URL.
    */
-  static SearchCursor of(HttpServletRequest request, TopicImage topic) {
+  private static SearchCursor of(HttpServletRequest request, TopicImage topic) {
     requireId(topic, QueryParameters.uuid(request, "topic_id"));
     String cursor = Objects.requireNonNullElse(QueryParameters.text(request, "cursor"), "");
     SortedMap<Integer, SearchCursor.Range> ranges = new TreeMap<>();

@@ -66,7 +66,8 @@ final class SearchWriter extends EventWriter implements SearchOutput {
 
   @Override
   public void progress() {
-    writeEvent("progress", null, "{" + counts() + ",\"cursor\":\"" + scan.cursor().text() + "\"}");
+    writeEvent("progress", null, "{" + counts() + ",\"cursor\":\"" + scan.cursor().text() + "\",\"order\":\""
+        + scan.order() + "\"}");
   }
 
   @Override

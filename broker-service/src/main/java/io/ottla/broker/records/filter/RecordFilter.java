@@ -1,7 +1,9 @@
 package io.ottla.broker.records.filter;
 
+import io.ottla.common.error.ErrorCode;
 import io.ottla.common.record.Header;
 import io.ottla.common.record.PackedRecords;
+import java.nio.charset.StandardCharsets;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
@@ -22,6 +24,9 @@ public final class RecordFilter {
   record OnValue(Condition condition) implements Expression {}
 
   record OnHeader(String name, Condition condition) implements Expression {}
+
+  /** Tests the names and the values of all headers. */
+  record OnHeaders(Condition condition) implements Expression {}
 
   record Not(Expression operand) implements Expression {}
 
@@ -50,6 +55,30 @@ public final class RecordFilter {
    */
   public static RecordFilter parseStrictly(String text) {
     return FilterParser.parse(text, true);
+  }
+
+  /**
+   * Returns a filter that also requires a text in the key, the value or a header, in any case. Its {@link #text}
+   * identifies it, but cannot be parsed.
+   *
+   * @param wanted null or empty to add no requirement
+   */
+  public RecordFilter andContains(@Nullable String wanted) {
+    if (wanted == null || wanted.isEmpty()) {
+      return this;
+    }
+    if (text.length() + wanted.length() > FilterParser.MAX_LENGTH) {
+      throw ErrorCode.INVALID_QUERY_PARAMETER.exception(
+          "Query parameter 'text' and the filter have at most " + FilterParser.MAX_LENGTH + " characters together.");
+    }
+    Condition contains = new Condition(List.of(), Operator.CONTAINS, utf8(wanted), true, true);
+    Expression anywhere = new Or(List.of(new OnHeaders(contains), new OnKey(contains), new OnValue(contains)));
+    return new RecordFilter("text=" + wanted.length() + ":" + wanted + ";" + text.strip(),
+        new And(List.of(root, anywhere)), warning);
+  }
+
+  private static Bytes utf8(String text) {
+    return Bytes.of(text.getBytes(StandardCharsets.UTF_8));
   }
 
   public String text() {
@@ -89,6 +118,7 @@ public final class RecordFilter {
         case OnValue(Condition condition) ->
             value.test(condition, records.bytes(index), records.valueAt(index), records.valueSize(index));
         case OnHeader(String name, Condition condition) -> Truth.of(anyHeaderMatches(name, condition));
+        case OnHeaders(Condition condition) -> Truth.of(anyHeaderContains(condition));
         case Not(Expression operand) -> test(operand).negated();
         case And(List<Expression> operands) -> combine(operands, Truth.FALSE);
         case Or(List<Expression> operands) -> combine(operands, Truth.TRUE);
@@ -106,6 +136,16 @@ public final class RecordFilter {
         result = next == Truth.UNKNOWN ? next : result;
       }
       return result;
+    }
+
+    private boolean anyHeaderContains(Condition condition) {
+      for (Header header : records.headers(index)) {
+        byte[] content = header.value();
+        if (condition.test(utf8(header.key())) || (content != null && condition.test(Bytes.of(content)))) {
+          return true;
+        }
+      }
+      return false;
     }
 
     private boolean anyHeaderMatches(String name, Condition condition) {

@@ -14,32 +14,43 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.UUID;
 import java.util.function.Predicate;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The state machine of a search: the offsets that remain in each partition, and the counts. A position moves past a
  * record only after the record has been tested, and sent if it matches, so a search that continues at {@link #cursor}
  * has no gaps and no repeats. The class performs no I/O and is not thread-safe.
  */
-public final class SearchScan {
+public abstract sealed class SearchScan permits ForwardScan, BackwardScan {
   private final UUID topicId;
-  private final RecordFilter filter;
-  private final int maxHits;
+  private final SearchQuery query;
   /** The unfinished partitions. */
   private final SortedMap<Integer, Part> parts = new TreeMap<>();
   private long scanned;
   private int hits;
 
-  private static final class Part {
-    private final int partition;
-    private OffsetSpec next;
-    private long end;
+  /** The offsets of one partition that remain. */
+  static final class Part {
+    final int partition;
+    OffsetSpec next;
+    long end;
+    /** Whether this request has stopped waiting for the partition. */
+    boolean skipped;
     /** Whether the position has been checked against the leader's offset range. */
     private boolean located;
+    /** The query's end time, until it has been applied to the end. */
+    private OffsetSpec.@Nullable AtTime endTime;
 
-    Part(SearchCursor.Range range) {
+    Part(SearchCursor.Range range, OffsetSpec.@Nullable AtTime endTime) {
       this.partition = range.partition();
       this.next = range.next();
       this.end = range.end();
+      this.endTime = endTime;
+    }
+
+    boolean isReadable() {
+      return located && endTime == null && remaining() > 0;
     }
 
     /** Returns the number of offsets left, or -1 if it is unknown. */
@@ -47,6 +58,9 @@ public final class SearchScan {
       return end != SearchCursor.UNKNOWN && next instanceof OffsetSpec.At(long offset) ? Math.max(0, end - offset) : -1;
     }
   }
+
+  /** @param positions empty if no partition can be read at present */
+  record Read(List<ReadPosition> positions, int maxRecords) {}
 
   enum Verdict {
     HIT,
@@ -72,11 +86,10 @@ public final class SearchScan {
     boolean proceed();
   }
 
-  public SearchScan(SearchCursor start, RecordFilter filter, int maxHits) {
+  SearchScan(SearchCursor start, SearchQuery query) {
     this.topicId = start.topicId();
-    this.filter = filter;
-    this.maxHits = maxHits;
-    start.ranges().forEach(range -> parts.put(range.partition(), new Part(range)));
+    this.query = query;
+    start.ranges().forEach(range -> parts.put(range.partition(), new Part(range, query.endTime())));
     dropFinished();
   }
 
@@ -105,7 +118,7 @@ public final class SearchScan {
   }
 
   boolean hasEnded() {
-    return isComplete() || hits == maxHits;
+    return hits == query.maxHits() || active().findAny().isEmpty();
   }
 
   List<Integer> unfinished() {
@@ -122,7 +135,8 @@ public final class SearchScan {
     ranges.forEach((partition, range) -> {
       Part part = part(partition);
       part.located = true;
-      part.end = part.end == SearchCursor.UNKNOWN ? range.end() : Math.min(part.end, range.end());
+      long end = range.end(query.isolation());
+      part.end = part.end == SearchCursor.UNKNOWN ? end : Math.min(part.end, end);
       part.next = switch (part.next) {
         case OffsetSpec.Earliest _ -> new OffsetSpec.At(range.beginning());
         case OffsetSpec.BeforeEnd(long count) -> new OffsetSpec.At(Math.max(range.beginning(), part.end - count));
@@ -138,20 +152,35 @@ public final class SearchScan {
     parts.values().forEach(part -> part.located = false);
   }
 
-  /** Returns the positions that are timestamps, for {@link #resolve}. */
+  /** Returns the start or end times that {@link #resolve} needs as offsets, at most one for each partition. */
   List<ReadPosition> timestamps() {
-    return positions(part -> part.located && part.next instanceof OffsetSpec.AtTime);
+    return active().filter(part -> part.located && (part.endTime != null || part.next instanceof OffsetSpec.AtTime))
+        .map(part -> new ReadPosition(part.partition, part.endTime == null ? part.next : part.endTime)).toList();
   }
 
   void resolve(Map<Integer, Long> offsets) {
-    offsets.forEach((partition, offset) -> part(partition).next = new OffsetSpec.At(offset));
+    offsets.forEach((partition, offset) -> {
+      Part part = part(partition);
+      if (part.endTime == null) {
+        part.next = new OffsetSpec.At(offset);
+      } else {
+        part.end = Math.min(part.end, offset);
+        part.endTime = null;
+      }
+    });
     dropFinished();
   }
 
-  /** Returns the positions to read. */
-  List<ReadPosition> nextRead() {
-    return positions(part -> part.located && part.remaining() > 0);
+  /** Returns the unfinished partitions that cannot be read at present. */
+  List<Integer> unreadable() {
+    return parts.values().stream().filter(part -> part.skipped || !part.isReadable()).map(part -> part.partition)
+        .toList();
   }
+
+  /** Returns the value of the query parameter {@code order} that selects this scan. */
+  public abstract String order();
+
+  abstract Read nextRead();
 
   /** Tests the records of a read from {@link #nextRead}. */
   void scan(TopicReadResult result, Hits out) {
@@ -159,41 +188,33 @@ public final class SearchScan {
       forgetRanges();
       return;
     }
-    if (result.records().stream().allMatch(records -> scan(records, out))) {
-      for (ReadPosition at : result.next()) {
-        if (at.from() instanceof OffsetSpec.At(long reached)) {
-          advance(part(at.partition()), reached); // compaction may have removed the last records of the page
-        }
-      }
-    }
+    test(result, out);
     dropFinished();
   }
 
-  /** Returns false if the scan has stopped within the records. */
-  private boolean scan(PartitionRecords page, Hits out) {
-    Part part = part(page.partition());
-    PackedRecords records = page.records();
-    for (int i = 0; i < records.size() && records.offset(i) < part.end; i++) {
-      Verdict verdict = out.test(filter, records, i);
-      if (verdict != Verdict.MISS) {
-        advance(part, records.offset(i));
-        if (verdict == Verdict.LATER) {
-          return false;
-        }
-        out.send(new PartitionRecords(part.partition, records.subList(i, i + 1)));
-        advance(part, records.offset(i) + 1);
-        if (++hits == maxHits || !out.proceed()) {
-          return false;
-        }
-      }
-    }
-    if (!records.isEmpty()) {
-      advance(part, records.offset(records.size() - 1) + 1);
-    }
-    return true;
+  abstract void test(TopicReadResult result, Hits out);
+
+  /** Returns a number that increases with every useful read, even if the cursor does not move. */
+  long work() {
+    return scanned;
   }
 
-  private void advance(Part part, long to) {
+  /** Leaves the partitions for which the scan is waiting to a later request. Returns whether any others remain. */
+  boolean skipStalled() {
+    return false;
+  }
+
+  SearchQuery query() {
+    return query;
+  }
+
+  void send(Part part, PackedRecords records, int index, Hits out) {
+    out.send(new PartitionRecords(part.partition, records.subList(index, index + 1)));
+    hits++;
+  }
+
+  /** Marks the offsets below this one as scanned. */
+  void raiseStart(Part part, long to) {
     long next = Math.min(to, part.end);
     if (part.next instanceof OffsetSpec.At(long offset) && next > offset) {
       scanned += next - offset;
@@ -201,15 +222,27 @@ public final class SearchScan {
     }
   }
 
+  /** Marks this offset and the higher ones as scanned. */
+  void lowerEnd(Part part, long to) {
+    long passed = Math.clamp(part.end - to, 0, part.remaining());
+    scanned += passed;
+    part.end -= passed;
+  }
+
   private void dropFinished() {
     parts.values().removeIf(part -> part.remaining() == 0);
   }
 
-  private List<ReadPosition> positions(Predicate<Part> which) {
-    return parts.values().stream().filter(which).map(part -> new ReadPosition(part.partition, part.next)).toList();
+  /** Returns the unfinished partitions that this request has not skipped. */
+  Stream<Part> active() {
+    return parts.values().stream().filter(part -> !part.skipped);
   }
 
-  private Part part(int partition) {
+  List<ReadPosition> positions(Predicate<Part> which) {
+    return active().filter(which).map(part -> new ReadPosition(part.partition, part.next)).toList();
+  }
+
+  Part part(int partition) {
     return Objects.requireNonNull(parts.get(partition));
   }
 }

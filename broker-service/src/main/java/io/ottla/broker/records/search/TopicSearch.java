@@ -1,7 +1,9 @@
 package io.ottla.broker.records.search;
 
+import io.ottla.broker.partition.Isolation;
 import io.ottla.broker.partition.OffsetSpec;
 import io.ottla.broker.partition.ReadPosition;
+import io.ottla.broker.partition.ReplicaChoice;
 import io.ottla.broker.records.decode.Decoding;
 import io.ottla.broker.records.decode.RecordDecoder;
 import io.ottla.broker.records.fetch.PartitionOffsets;
@@ -19,6 +21,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.function.LongConsumer;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -26,14 +29,14 @@ import org.jspecify.annotations.Nullable;
  * leaders and passes them to the {@link SearchScan}. Not thread-safe.
  */
 public final class TopicSearch {
-  /** The options of a search's session. Progress events make keep-alives rare. */
-  public static final TailOptions OPTIONS = new TailOptions(false, TailOptions.UNLIMITED, 15_000);
   private static final int PAGE_BYTES = 1024 * 1024;
   /** Small records take several times their size on the heap. A lower limit would read their batches repeatedly. */
   private static final int HEAP_PER_PAGE_BYTE = 4;
+  /** Keeps a read of a few records from fetching a whole page. */
+  private static final int BYTES_PER_RECORD = 16 * 1024;
   private static final int FLUSH_BYTES = 32 * 1024;
   private static final long PROGRESS_MS = 500;
-  /** How long a search waits for a leader when only unavailable partitions remain. */
+  /** How long a search waits for a leader when it cannot continue with another partition. */
   private static final long LEADER_WAIT_MS = 5_000;
 
   private final TailSession session;
@@ -51,6 +54,11 @@ public final class TopicSearch {
     this.scan = scan;
     this.readBytes = readBytes;
     this.deadlineMs = session.nowMs() + timeoutMs;
+  }
+
+  /** Returns the options of a search's session. Progress events make keep-alives rare. */
+  public static TailOptions options(Isolation isolation) {
+    return new TailOptions(false, TailOptions.UNLIMITED, 15_000, isolation, ReplicaChoice.LEADER);
   }
 
   /**
@@ -74,28 +82,35 @@ public final class TopicSearch {
 
   private void run(SearchOutput output) {
     long advancedMs = session.nowMs();
+    long leaderWaitMs = LEADER_WAIT_MS;
     report(output);
     while (!scan.hasEnded()) {
       session.refresh();
       long quotaMs = session.access().charge();
-      long before = scan.scanned();
+      long before = scan.work();
       if (quotaMs > 0) {
         pause(quotaMs);
       } else {
         round(output);
       }
-      if (quotaMs > 0 || scan.scanned() > before) {
+      if (quotaMs > 0 || scan.work() > before) {
         advancedMs = session.nowMs();
         session.succeeded();
       } else if (!scan.hasEnded()) {
-        if (session.nowMs() - advancedMs >= LEADER_WAIT_MS) {
+        boolean waited = session.nowMs() - advancedMs >= leaderWaitMs;
+        if ((waited || (remainingMs() <= 0 && scan.scanned() == 0)) && scan.skipStalled()) {
+          leaderWaitMs = 0; // many partitions can fail for the same reason
+          report(output);
+          continue;
+        }
+        if (waited) {
           unavailable = scan.unfinished();
           break;
         }
         scan.forgetRanges();
         pause(session.nextRetryMs());
       }
-      if (scan.hasEnded() || session.nowMs() >= deadlineMs) {
+      if (scan.hasEnded() || remainingMs() <= 0) {
         break;
       }
       report(output);
@@ -104,7 +119,12 @@ public final class TopicSearch {
   }
 
   private void pause(long ms) {
-    session.pause(Math.min(Math.min(ms, PROGRESS_MS), deadlineMs - session.nowMs()));
+    session.pause(Math.min(Math.min(ms, PROGRESS_MS), remainingMs()));
+  }
+
+  /** Reads that have not moved the cursor would be repeated by every continuation, so they suspend the timeout. */
+  private long remainingMs() {
+    return scan.work() > 0 && scan.scanned() == 0 ? Long.MAX_VALUE : deadlineMs - session.nowMs();
   }
 
   /** Sends the buffered hits, and a progress event if one is due. */
@@ -144,18 +164,20 @@ public final class TopicSearch {
   private @Nullable TopicReadResult read() {
     try {
       locate();
-      List<ReadPosition> positions = scan.nextRead();
-      Set<Integer> unread = new HashSet<>(scan.unfinished());
+      SearchScan.Read next = scan.nextRead();
+      List<ReadPosition> positions = next.positions();
+      Set<Integer> unread = new HashSet<>(scan.unreadable());
       TopicReadResult page = null;
       if (!positions.isEmpty()) {
         TopicImage topic = session.topics().getFirst();
-        int bytes = (int) Math.min(PAGE_BYTES, session.access().burstBytes());
+        // A read returns at least one batch, whatever its limit.
+        int bytes = (int) Math.min(Math.min(PAGE_BYTES, (long) BYTES_PER_RECORD * next.maxRecords()),
+            session.access().burstBytes());
         page = session.access().records()
             .readNow(new TopicReadCommand(topic.name(), positions, OffsetSpec.latest(), bytes, 1,
-                Integer.MAX_VALUE, 1, topic.id(), AccessCheck.NONE, (long) HEAP_PER_PAGE_BYTE * bytes),
-                session.memory())
+                next.maxRecords(), 1, topic.id(), AccessCheck.NONE, (long) HEAP_PER_PAGE_BYTE * bytes,
+                session.options().isolation()), session.memory())
             .unlessCorrupt();
-        positions.forEach(at -> unread.remove(at.partition()));
         unread.addAll(page.unavailable());
       }
       unavailable = List.copyOf(unread);
@@ -165,7 +187,8 @@ public final class TopicSearch {
       if (!e.code().retriable()) {
         throw e;
       }
-      unavailable = scan.unfinished();
+      unavailable = Stream.concat(scan.unreadable().stream(),
+          scan.nextRead().positions().stream().map(ReadPosition::partition)).toList();
       return null;
     }
   }

@@ -7,6 +7,7 @@ import static org.awaitility.Awaitility.await;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import io.ottla.common.metadata.MetadataRecord;
+import io.ottla.common.record.Header;
 import io.ottla.common.record.Record;
 import io.ottla.common.security.AclOperation;
 import io.ottla.common.security.QuotaEntity;
@@ -148,7 +149,7 @@ class SearchApiTest {
   @CsvSource({"'', a-1, '', 40101", "bob, a-1, '', 40301", "bob, none, '', 40301", "admin, none, '', 40401",
       "alice, a-1, partition=1, 40402",
       "alice, a-1, cursor=x, 400", "alice, a-1, max_hits=0, 400", "alice, a-1, format=xml, 400",
-      "alice, a-1, offset=1&timestamp=1, 400",
+      "alice, a-1, offset=1&timestamp=1, 400", "alice, a-1, order=desc, 400", "alice, a-1, end_timestamp=x, 400",
       "alice, a-1, cursor=AQAAAAAAAAAAAAAAAAAAAAA, 40403"})
   void anErrorBeforeTheStartIsAnOrdinaryResponse(String user, String topic, String query, int code) throws Exception {
     HttpResponse<String> response = server.get(user, "/ottla/v1/topics/" + topic + "/search?" + query);
@@ -233,5 +234,38 @@ class SearchApiTest {
         new MetadataRecord.QuotaRecord(new QuotaEntity("carol", null, null), "consumer_byte_rate", 1e3)));
     assertThat(offsets(search("carol", SEARCH + "q=nothing"))).isEmpty();
     assertThat(server.get("carol", SEARCH).statusCode()).isEqualTo(429);
+  }
+
+  @ParameterizedTest
+  @CsvSource(delimiter = '|', textBlock = """
+      text=K1                                        | [1, 3, 5, 7, 9]
+      q=k1                                           | []
+      text=K1&q=value.n%3E4&order=newest             | [9, 7, 5]
+      text=%22N%22:4                                 | [4]
+      text=amy+jones                                 | [10]
+      text=SENDER                                    | [10]
+      timestamp=1003&end_timestamp=1006              | [3, 4, 5]
+      timestamp=1003&end_timestamp=1006&order=newest | [5, 4, 3]
+      end_timestamp=9999&order=newest&offset=-2      | [10, 9]
+      end_timestamp=1000&order=newest                | []
+      """)
+  void aTextAnOrderAndAnEndTimeAlsoApplyToEachContinuation(String query, String expected) throws Exception {
+    server.cluster.log.add(new Record(10, 1_010, null, null,
+        List.of(new Header("none", null), new Header("sender", "Amy Jones".getBytes(UTF_8)))));
+    String path = SEARCH + query + "&max_hits=2&timeout=0";
+    List<JsonNode> events = new ArrayList<>(search("alice", path));
+    while (!events.getLast().path("complete").asBoolean()) {
+      assertThat(events).hasSizeLessThan(50);
+      events.addAll(search("alice", path + cursor(events)));
+    }
+    assertThat(offsets(events)).hasToString(expected);
+  }
+
+  @Test
+  void aNewestFirstSearchReportsThePartitionThatItHasSkipped() throws Exception {
+    assertThat(offsets(search("admin", LEADERLESS + "order=newest&timeout=0"))).startsWith(9);
+    List<JsonNode> events = search("admin", LEADERLESS + "order=newest&max_hits=2");
+    assertThat(offsets(events)).containsExactly(9, 8);
+    assertThat(events.getLast().toString()).contains("\"complete\":false,\"unavailable\":[1]");
   }
 }

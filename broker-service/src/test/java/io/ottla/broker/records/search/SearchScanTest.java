@@ -4,6 +4,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.ottla.broker.partition.Isolation;
 import io.ottla.broker.partition.OffsetSpec;
 import io.ottla.broker.partition.ReadPosition;
 import io.ottla.broker.records.fetch.PartitionOffsets;
@@ -14,6 +15,7 @@ import io.ottla.common.error.ErrorCode;
 import io.ottla.common.error.OttlaException;
 import io.ottla.common.record.Record;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.List;
 import java.util.NavigableMap;
 import java.util.Objects;
@@ -40,15 +42,21 @@ class SearchScanTest {
     private final NavigableMap<Long, Record> records = new TreeMap<>();
     private long start;
     private long end;
+    private long timeMs;
 
     void append(Random random, int offsets) {
       for (int i = 0; i < offsets; i++, end++) {
+        timeMs += random.nextInt(20);
         if (random.nextInt(3) > 0) {
           records.put(end,
-              new Record(end, 0, null, (random.nextBoolean() ? "hit" : "miss").getBytes(UTF_8), List.of()));
+              new Record(end, timeMs, null, (random.nextBoolean() ? "hit" : "miss").getBytes(UTF_8), List.of()));
         }
       }
     }
+  }
+
+  private static SearchQuery query(int maxHits) {
+    return new SearchQuery(FILTER, maxHits, Isolation.READ_COMMITTED, null);
   }
 
   private SearchCursor from(OffsetSpec start) {
@@ -73,10 +81,15 @@ class SearchScanTest {
     List<PartitionRecords> records = new ArrayList<>();
     List<ReadPosition> next = new ArrayList<>();
     OttlaException lost = null;
-    for (ReadPosition at : scan.nextRead()) {
+    SearchScan.Read read = scan.nextRead();
+    if (read.positions().isEmpty()) {
+      return;
+    }
+    for (ReadPosition at : read.positions()) {
       Log log = logs.get(at.partition());
       long from = ((OffsetSpec.At) at.from()).offset();
       long to = available.test(at.partition()) ? Math.min(log.end, from + offsets) : from;
+      to = log.records.subMap(from, to).keySet().stream().skip(read.maxRecords()).findFirst().orElse(to);
       lost = from < log.start ? ErrorCode.OFFSET_TRIMMED.exception("removed") : lost;
       records.add(new PartitionRecords(at.partition(), List.copyOf(log.records.subMap(from, to).values())));
       next.add(new ReadPosition(at.partition(), new OffsetSpec.At(to)));
@@ -110,7 +123,7 @@ class SearchScanTest {
       random.ints(1 + random.nextInt(4), 0, 40).boxed().toList().forEach(offsets -> addLog(random, offsets));
       List<String> expected = hitsInLogs();
       long total = logs.stream().mapToLong(log -> log.end).sum();
-      SearchScan scan = new SearchScan(from(OffsetSpec.earliest()), FILTER, 3);
+      SearchScan scan = new ForwardScan(from(OffsetSpec.earliest()), query(3));
       locate(scan, _ -> true);
       assertThat(scan.total()).isEqualTo(total);
       long scanned = 0;
@@ -121,7 +134,7 @@ class SearchScanTest {
         assertThat(scanned + scan.total()).isEqualTo(total);
         if (scan.hasEnded() || random.nextInt(5) == 0) {
           scanned += scan.scanned();
-          scan = new SearchScan(SearchCursor.parse(scan.cursor().text()), FILTER, 3);
+          scan = new ForwardScan(SearchCursor.parse(scan.cursor().text()), query(3));
         }
       }
       assertThat(sent).as("seed %d", seed).containsExactlyInAnyOrderElementsOf(expected);
@@ -133,7 +146,7 @@ class SearchScanTest {
   void aPartitionWithoutALeaderStaysInTheCursorWithItsStart() {
     addLog(new Random(1), 10);
     addLog(new Random(2), 10);
-    SearchScan scan = new SearchScan(from(new OffsetSpec.BeforeEnd(4)), FILTER, 100);
+    SearchScan scan = new ForwardScan(from(new OffsetSpec.BeforeEnd(4)), query(100));
     round(scan, partition -> partition == 0, 10, () -> true);
 
     assertThat(scan.isComplete()).isFalse();
@@ -145,7 +158,7 @@ class SearchScanTest {
   @Test
   void offsetsThatAreRemovedDuringASearchAreSkipped() {
     addLog(new Random(1), 50);
-    SearchScan scan = new SearchScan(from(OffsetSpec.earliest()), FILTER, 100);
+    SearchScan scan = new ForwardScan(from(OffsetSpec.earliest()), query(100));
     round(scan, _ -> true, 10, () -> true);
     logs.getFirst().records.subMap(10L, 30L).clear();
     logs.getFirst().start = 30;
@@ -172,5 +185,80 @@ class SearchScanTest {
   void aMalformedCursorIsRejected(String text) {
     assertThatThrownBy(() -> SearchCursor.parse(text)).isInstanceOf(OttlaException.class)
         .hasMessageContaining("'cursor'");
+  }
+
+  private long timeOf(String hit) {
+    String[] parts = hit.split("@", -1);
+    Log log = logs.get(Integer.parseInt(parts[0]));
+    return Objects.requireNonNull(log.records.get(Long.valueOf(parts[1]))).timestamp();
+  }
+
+  @Test
+  void continuedBackwardSearchesFindEachHitOnceAndTheNewestFirst() {
+    for (int seed = 0; seed < 300; seed++) {
+      Random random = new Random(seed);
+      logs.clear();
+      sent.clear();
+      random.ints(1 + random.nextInt(4), 0, 150).boxed().toList().forEach(offsets -> addLog(random, offsets));
+      List<String> expected = hitsInLogs();
+      SearchQuery query = query(1 + random.nextInt(30));
+      SearchScan scan = new BackwardScan(from(OffsetSpec.earliest()), query);
+      locate(scan, _ -> true);
+      long left = scan.total();
+      for (int rounds = 0; !scan.isComplete(); rounds++) {
+        assertThat(rounds).as("seed %d", seed).isLessThan(50_000);
+        logs.forEach(log -> log.append(random, 1));
+        round(scan, _ -> random.nextInt(4) > 0, 1 + random.nextInt(80), () -> true);
+        assertThat(scan.total()).isEqualTo(left);
+        if (scan.hasEnded() || random.nextInt(20) == 0) {
+          left -= scan.scanned();
+          scan = new BackwardScan(SearchCursor.parse(scan.cursor().text()), query);
+        }
+      }
+      assertThat(sent).as("seed %d", seed).containsExactlyInAnyOrderElementsOf(expected)
+          .isSortedAccordingTo(Comparator.comparingLong(this::timeOf).reversed());
+    }
+  }
+
+  @Test
+  void aBackwardSearchFindsEachHitThatSurvivesRetentionCompactionAndTruncation() {
+    for (int seed = 0; seed < 300; seed++) {
+      Random random = new Random(seed);
+      logs.clear();
+      sent.clear();
+      addLog(random, 300);
+      Log log = logs.getFirst();
+      SearchScan scan = new BackwardScan(from(OffsetSpec.earliest()), query(1_000));
+      for (int rounds = 0; !scan.isComplete(); rounds++) {
+        assertThat(rounds).as("seed %d", seed).isLessThan(5_000);
+        round(scan, _ -> true, 1 + random.nextInt(40), () -> true);
+        log.records.remove(random.nextLong(300));
+        log.start = Math.min(log.end, log.start + random.nextInt(3));
+        if (random.nextInt(10) == 0) {
+          log.end = Math.max(log.start, log.end - random.nextInt(30));
+          scan.forgetRanges();
+        }
+        log.records.keySet().removeIf(offset -> offset < log.start || offset >= log.end);
+      }
+      assertThat(sent).as("seed %d", seed).doesNotHaveDuplicates();
+      assertThat(hitsInLogs()).as("seed %d", seed).isSubsetOf(sent);
+    }
+  }
+
+  @Test
+  void aBackwardSearchWaitsForAPartitionWithoutALeaderUntilItSkipsIt() {
+    addLog(new Random(1), 10);
+    List<String> expected = hitsInLogs().reversed();
+    addLog(new Random(2), 10);
+    SearchScan scan = new BackwardScan(from(OffsetSpec.earliest()), query(100));
+    IntStream.range(0, 20).forEach(_ -> round(scan, partition -> partition == 0, 10, () -> true));
+    assertThat(sent).isEmpty();
+
+    assertThat(scan.skipStalled()).isTrue();
+    IntStream.range(0, 20).forEach(_ -> round(scan, _ -> true, 10, () -> true));
+
+    assertThat(sent).isNotEmpty().isEqualTo(expected);
+    assertThat(scan.hasEnded()).isTrue();
+    assertThat(scan.unreadable()).isEqualTo(scan.unfinished()).containsExactly(1);
   }
 }

@@ -82,10 +82,16 @@ record TailParameters(TailType type, EmbeddedFormat format, DecodeMode decode, b
           + "tail's position also moves past the others. The response then has the header `Filter-Applied: true`.")
   @interface Filtered {}
 
+  /** The OpenAPI description of the parameter {@code text}. */
+  @Retention(RetentionPolicy.RUNTIME)
+  @Parameter(name = "text", in = ParameterIn.QUERY, schema = @Schema(implementation = String.class),
+      description = "Like `filter`, for the records that have this text in the key, the value or a header, in any "
+          + "case.")
+  @interface Containing {}
+
   static TailParameters of(TailType type, HttpServletRequest request) {
     int maxRecords = QueryParameters.number(request, "max_records", Integer.MAX_VALUE, 1, Integer.MAX_VALUE);
     EmbeddedFormat format = format(request);
-    String filter = QueryParameters.text(request, "filter");
     DecodeMode shown = DecodeParameter.mode(request, format);
     return new TailParameters(type, format, shown,
         QueryParameters.flag(request, "control", false),
@@ -93,8 +99,15 @@ record TailParameters(TailType type, EmbeddedFormat format, DecodeMode decode, b
             maxRecords == Integer.MAX_VALUE ? TailOptions.UNLIMITED : maxRecords,
             QueryParameters.number(request, "keepalive", 15_000, 1_000, 60_000), QueryParameters.isolation(request),
             QueryParameters.replica(request)),
-        filter == null ? null : RecordFilter.parseStrictly(filter),
+        filterOf(request),
         shown == DecodeMode.NEVER ? DecodeMode.of(DecodeParameter.of(request)) : shown);
+  }
+
+  private static @Nullable RecordFilter filterOf(HttpServletRequest request) {
+    String filter = QueryParameters.text(request, "filter");
+    String text = QueryParameters.text(request, "text");
+    return filter == null && text == null ? null
+        : RecordFilter.parseStrictly(Objects.requireNonNullElse(filter, "")).andContains(text);
   }
 
   private static EmbeddedFormat format(HttpServletRequest request) {

@@ -69,6 +69,7 @@ public final class TailsController {
   @ReadParameters.ReplicaChosen
   @DecodeParameter.Described
   @TailParameters.Filtered
+  @TailParameters.Containing
   @ApiDoc(headers = ResponseHeader.TOPIC_ID, errors = ErrorResponse.TRIMMED)
   @GetMapping("/topics/{topic}/partitions/{partition}/records/")
   void partition(RecordGateway records, @PathVariable String topic, @PathVariable String partition,
@@ -92,6 +93,7 @@ public final class TailsController {
   @ReadParameters.ReplicaChosen
   @DecodeParameter.Described
   @TailParameters.Filtered
+  @TailParameters.Containing
   @ApiDoc(headers = ResponseHeader.TOPIC_ID, errors = ErrorResponse.TRIMMED_IN_TOPIC)
   @GetMapping("/topics/{topic}/records/")
   void topic(RecordGateway records, @PathVariable String topic, HttpServletRequest request,
@@ -117,6 +119,7 @@ public final class TailsController {
   @ReadParameters.ReplicaChosen
   @DecodeParameter.Described
   @TailParameters.Filtered
+  @TailParameters.Containing
   @ApiDoc(errors = ErrorResponse.CONSUMER_CONFLICT)
   @ChangesState
   @GetMapping("/consumers/{group}/records")
