@@ -16,8 +16,13 @@ import org.springframework.context.annotation.Import;
 
 /** Spring configuration of the console's views of the cluster. Requires a {@link NodeQueries} bean. */
 @Configuration(proxyBeanMethods = false)
-@Import({MonitorController.class, EventsController.class, MetadataBrowser.class, ChangeLog.class})
+@Import({MonitorController.class, EventsController.class, MetadataBrowser.class})
 class MonitorApiWiring {
+  @Bean
+  ChangeLog changeLog() {
+    return new ChangeLog(System::currentTimeMillis);
+  }
+
   @Bean
   TermHistory termHistory() {
     return new TermHistory(System::currentTimeMillis);

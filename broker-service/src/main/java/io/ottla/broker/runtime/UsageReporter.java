@@ -3,6 +3,7 @@ package io.ottla.broker.runtime;
 import io.ottla.broker.lifecycle.DirectoryUse;
 import io.ottla.broker.partition.LocalReplica;
 import io.ottla.common.disk.DirectoryIo;
+import io.ottla.common.metadata.MetadataLevel;
 import io.ottla.common.wire.replica.UsageMessages.Detail;
 import io.ottla.common.wire.replica.UsageMessages.LeaderUsage;
 import io.ottla.common.wire.replica.UsageMessages.Moves;
@@ -34,7 +35,8 @@ public final class UsageReporter {
         request.detail() == Detail.LEADERS ? byTopic(replicas) : List.of(),
         request.detail() == Detail.REPLICAS ? replicas : List.of(),
         moves == null ? null : MoveReporter.report(manager, moves, request.topicIds()),
-        manager.metadata().recovered().keptByTopic().values().stream().mapToLong(Long::longValue).sum());
+        manager.metadata().recovered().keptByTopic().values().stream().mapToLong(Long::longValue).sum(),
+        MetadataLevel.VERSION);
   }
 
   private static List<ReplicaUsage> replicas(ReplicaManager manager, UsageRequest request) {
@@ -55,7 +57,8 @@ public final class UsageReporter {
   private static ReplicaUsage usage(LocalReplica hosted) {
     LocalReplica.Snapshot at = hosted.snapshot();
     return new ReplicaUsage(hosted.id().topicId(), hosted.id().partition(), hosted.leads(), at.logStartOffset(),
-        at.highWatermark(), at.logEndOffset(), hosted.log().sizeInBytes());
+        at.highWatermark(), at.logEndOffset(), hosted.log().sizeInBytes(),
+        hosted.leads() ? hosted.log().lastStableOffset(at.highWatermark()) : null);
   }
 
   private static List<LeaderUsage> byTopic(List<ReplicaUsage> leaders) {

@@ -56,9 +56,9 @@ class UsageReporterTest {
       assertThat(report(host, Detail.LEADERS, null).leaders()).containsExactly(new LeaderUsage(led, 2, bytes, 3));
       assertThat(report(host, Detail.LEADERS, Set.of(followed)).leaders()).isEmpty();
       assertThat(report(host, Detail.REPLICAS, Set.of(followed)).replicas())
-          .containsExactly(new ReplicaUsage(followed, 0, false, 0, 0, 0, 0));
+          .containsExactly(new ReplicaUsage(followed, 0, false, 0, 0, 0, 0, null));
       assertThat(report(host, Detail.REPLICAS, Set.of(led)).replicas())
-          .contains(new ReplicaUsage(led, 1, true, 0, 2, 2, bytes * 2 / 3));
+          .contains(new ReplicaUsage(led, 1, true, 0, 2, 2, bytes * 2 / 3, 2L));
     }
   }
 }

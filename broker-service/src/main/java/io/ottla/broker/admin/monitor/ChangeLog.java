@@ -9,6 +9,7 @@ import java.util.Deque;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Set;
+import java.util.function.LongSupplier;
 
 /** A ring buffer of the events of the latest metadata entries, from which all event streams read. Thread-safe. */
 public final class ChangeLog implements MetadataListener {
@@ -18,7 +19,8 @@ public final class ChangeLog implements MetadataListener {
   /** Bounds the memory of the buffer to about a megabyte. */
   static final int MAX_EVENTS = 20_000;
 
-  private final Deque<Change> changes = new ArrayDeque<>();
+  private final LongSupplier wallClock;
+  private final Deque<Seen> changes = new ArrayDeque<>();
   private int events;
 
   /** The events of the metadata entry at an index. */
@@ -26,6 +28,13 @@ public final class ChangeLog implements MetadataListener {
     static Change reset(long index) {
       return new Change(index, List.of(new ClusterEvent.Reset()));
     }
+  }
+
+  /** @param atMs when this broker applied the entry, in milliseconds since the epoch */
+  record Seen(Change change, long atMs) {}
+
+  public ChangeLog(LongSupplier wallClock) {
+    this.wallClock = wallClock;
   }
 
   @Override
@@ -64,17 +73,18 @@ public final class ChangeLog implements MetadataListener {
   }
 
   private synchronized void add(Change change) {
-    changes.addLast(change);
+    changes.addLast(new Seen(change, wallClock.getAsLong()));
     events += change.events().size();
     while (changes.size() > MAX_ENTRIES || events > MAX_EVENTS) {
-      events -= changes.removeFirst().events().size();
+      events -= changes.removeFirst().change().events().size();
     }
   }
 
   /** Returns the changes after one index and up to another, or a single reset if the buffer lacks any of them. */
   synchronized List<Change> between(long after, long upTo) {
     Deque<Change> found = new ArrayDeque<>();
-    for (Change change : changes.reversed()) {
+    for (Seen seen : changes.reversed()) {
+      Change change = seen.change();
       if (change.index() <= after) {
         break;
       }
@@ -83,5 +93,9 @@ public final class ChangeLog implements MetadataListener {
       }
     }
     return found.size() == upTo - after ? List.copyOf(found) : List.of(Change.reset(upTo));
+  }
+
+  synchronized List<Seen> newestFirst() {
+    return List.copyOf(changes.reversed());
   }
 }

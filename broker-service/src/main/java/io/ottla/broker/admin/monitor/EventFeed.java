@@ -42,7 +42,7 @@ public final class EventFeed {
     long published = cluster.image().index();
     if (published != index) {
       for (Change change : changes.between(index, published)) {
-        List<ClusterEvent> events = change.events().stream().filter(this::isVisible).toList();
+        List<ClusterEvent> events = change.events().stream().filter(event -> isVisible(cluster, event)).toList();
         for (int at = 0; at < events.size(); at++) {
           sink.send(events.get(at), at == events.size() - 1 ? change.index() : null);
         }
@@ -58,7 +58,7 @@ public final class EventFeed {
     }
   }
 
-  private boolean isVisible(ClusterEvent event) {
+  static boolean isVisible(AuthorizedAdmin cluster, ClusterEvent event) {
     return switch (event) {
       case ClusterEvent.TopicChanged topic -> cluster.allows(AclOperation.DESCRIBE, topic.name());
       case PartitionSummary partition -> cluster.allows(AclOperation.DESCRIBE, partition.topic());

@@ -37,7 +37,8 @@ public final class PartitionMonitor {
    */
   public record PartitionLogs(int partition, @Nullable Integer leader, int leaderEpoch, List<Integer> isr,
       List<Integer> elr, List<Integer> adding, List<Integer> removing, @Nullable Long logStartOffset,
-      @Nullable Long highWatermark, @Nullable Long remoteBytes, List<ReplicaLogSize> replicas) {}
+      @Nullable Long highWatermark, @Nullable Long lastStableOffset, @Nullable Long remoteBytes,
+      List<ReplicaLogSize> replicas) {}
 
   public record ReplicaLogSize(int brokerId, @Nullable Long logEndOffset, @Nullable Long bytes) {}
 
@@ -53,15 +54,19 @@ public final class PartitionMonitor {
    *
    * @param text a part of the topic's name, in any case
    * @param broker selects the partitions with a replica on this broker
+   * @param internal whether to include the healthy partitions of internal topics
    */
-  public PartitionPage list(String text, @Nullable Problem problem, @Nullable Integer broker, Paging paging) {
+  public PartitionPage list(String text, @Nullable Problem problem, @Nullable Integer broker, boolean internal,
+      Paging paging) {
     MetadataImage image = cluster.image();
     List<PartitionSummary> page = new ArrayList<>();
     int total = 0;
     for (TopicImage topic : TopicMonitor.matching(cluster, image, text).toList()) {
+      boolean showsHealthy = internal || !image.isInternal(topic);
       for (int number = 0; number < topic.partitions().size(); number++) {
         PartitionState state = topic.partitions().get(number);
-        if ((broker == null || state.isReplica(broker)) && (problem == null || problem.affects(image, topic, state))) {
+        if ((broker == null || state.isReplica(broker)) && (problem == null || problem.affects(image, topic, state))
+            && (showsHealthy || Stream.of(Problem.values()).anyMatch(one -> one.affects(image, topic, state)))) {
           if (paging.includes(total)) {
             page.add(PartitionSummary.of(topic.name(), number, state));
           }
@@ -97,7 +102,8 @@ public final class PartitionMonitor {
     Optional<ReplicaUsage> leader = on.apply(state.leader()).filter(ReplicaUsage::leader);
     return new PartitionLogs(number, state.hasLeader() ? state.leader() : null, state.leaderEpoch(), state.isr(),
         state.elr(), state.adding(), state.removing(), leader.map(ReplicaUsage::logStartOffset).orElse(null),
-        leader.map(ReplicaUsage::highWatermark).orElse(null), remote == null ? null : remote.log(number).bytes(),
+        leader.map(ReplicaUsage::highWatermark).orElse(null), leader.map(ReplicaUsage::lastStableOffset).orElse(null),
+        remote == null ? null : remote.log(number).bytes(),
         state.replicas().stream().map(broker -> new ReplicaLogSize(broker,
             on.apply(broker).map(ReplicaUsage::logEndOffset).orElse(null),
             on.apply(broker).map(ReplicaUsage::bytes).orElse(null))).toList());

@@ -1,6 +1,7 @@
 package io.ottla.broker.http.console;
 
 import io.ottla.broker.admin.AdminFacade;
+import io.ottla.broker.admin.monitor.ChangeLog;
 import io.ottla.broker.admin.monitor.ClusterMonitor;
 import io.ottla.broker.admin.monitor.MetadataBrowser;
 import io.ottla.broker.admin.monitor.NodeQueries;
@@ -9,6 +10,7 @@ import io.ottla.broker.admin.monitor.PartitionMonitor;
 import io.ottla.broker.admin.monitor.Problem;
 import io.ottla.broker.admin.monitor.QuorumMonitor;
 import io.ottla.broker.admin.monitor.QuorumView;
+import io.ottla.broker.admin.monitor.RecentChanges;
 import io.ottla.broker.admin.monitor.TopicMonitor;
 import io.ottla.broker.admin.monitor.TopicMonitor.SortKey;
 import io.ottla.broker.http.api.MediaTypes;
@@ -50,20 +52,25 @@ public final class MonitorController {
   private final NodeQueries nodes;
   private final QuorumMonitor quorum;
   private final MetadataBrowser metadata;
+  private final ChangeLog changes;
   private final NodeConfig config;
 
   @Schema(name = "BrokerSummaries")
   record Brokers(List<ClusterMonitor.BrokerSummary> brokers) {}
 
+  @Schema(name = "ClusterHistory")
+  record History(List<RecentChanges.RecentChange> changes) {}
+
   @Schema(name = "TopicReplicas")
   record Replicas(List<PartitionMonitor.PartitionLogs> partitions) {}
 
   MonitorController(AdminFacade adminFacade, NodeQueries nodes, QuorumMonitor quorum, MetadataBrowser metadata,
-      NodeConfig config) {
+      ChangeLog changes, NodeConfig config) {
     this.adminFacade = adminFacade;
     this.nodes = nodes;
     this.quorum = quorum;
     this.metadata = metadata;
+    this.changes = changes;
     this.config = config;
   }
 
@@ -73,6 +80,12 @@ public final class MonitorController {
   ClusterMonitor.Overview overview(RequestContext context) {
     ConsolePages.requireEnabled(config.console());
     return new ClusterMonitor(adminFacade.forClient(context), nodes).overview();
+  }
+
+  @Operation(operationId = "consoleHistory", summary = "List the latest changes of brokers, topics and partitions")
+  @GetMapping("/history")
+  History history(RequestContext context) {
+    return new History(RecentChanges.of(adminFacade.forClient(context), changes));
   }
 
   @Operation(operationId = "consoleBrokers", summary = "List all brokers with their disk and heap usage")
@@ -138,13 +151,15 @@ public final class MonitorController {
       description = "The limit for the entries of a page.",
       schema = @Schema(implementation = Integer.class, minimum = "1", maximum = "" + MAX_PARTITIONS,
           defaultValue = "" + PAGE_SIZE))
+  @Parameter(name = "internal", in = ParameterIn.QUERY,
+      description = "Whether to include the healthy partitions of internal topics.",
+      schema = @Schema(implementation = Boolean.class, defaultValue = "true"))
   @GetMapping("/partitions")
   PartitionMonitor.PartitionPage partitions(RequestContext context, HttpServletRequest request) {
     Integer broker =
         text(request, "broker").isEmpty() ? null : QueryParameters.number(request, "broker", 0, 0, Integer.MAX_VALUE);
     return new PartitionMonitor(adminFacade.forClient(context), nodes).list(text(request, "q"), problem(request),
-        broker,
-        paging(request, MAX_PARTITIONS));
+        broker, QueryParameters.flag(request, "internal", true), paging(request, MAX_PARTITIONS));
   }
 
   @Operation(operationId = "consoleReplicas", summary = "Get the offsets and sizes of a topic's replicas")

@@ -68,9 +68,11 @@ public final class SessionController {
   @Operation(operationId = "consoleCaller", summary = "Get the caller's principal and permissions")
   @Parameter(name = "topic", description = "Adds the permissions on this topic.")
   @Parameter(name = "group", description = "Adds the permissions on this consumer group or queue.")
+  @Parameter(name = "transaction", description = "Adds the permission to abort this transactional ID's transaction.")
   @GetMapping("/me")
   Me me(RequestContext context, @RequestParam(required = false) @Nullable String topic,
-      @RequestParam(required = false) @Nullable String group) {
+      @RequestParam(required = false) @Nullable String group,
+      @RequestParam(required = false) @Nullable String transaction) {
     Map<String, Boolean> may = new LinkedHashMap<>();
     Predicate<AclOperation> onCluster =
         operation -> access.allows(context, operation, ResourceType.CLUSTER, Acl.CLUSTER_NAME);
@@ -90,6 +92,10 @@ public final class SessionController {
     if (group != null) {
       may.put("read_group", access.allows(context, AclOperation.READ, ResourceType.GROUP, group));
       may.put("delete_group", access.allows(context, AclOperation.DELETE, ResourceType.GROUP, group));
+    }
+    if (transaction != null) {
+      may.put("abort", onCluster.test(AclOperation.ALTER)
+          || access.allows(context, AclOperation.WRITE, ResourceType.TRANSACTIONAL_ID, transaction));
     }
     return new Me(context.caller().principal(),
         config.security().mechanisms().stream().sorted().map(one -> one.name().toLowerCase(Locale.ROOT)).toList(),

@@ -23,7 +23,7 @@ class ChangeLogTest {
   private static final UUID DIRECTORY = new UUID(1, 1);
   private static final PartitionState LED = PartitionState.created(List.of(1), List.of(1), List.of(DIRECTORY));
 
-  private final ChangeLog changes = new ChangeLog();
+  private final ChangeLog changes = new ChangeLog(() -> 0);
   private MetadataImage image = MetadataImage.EMPTY;
 
   @BeforeEach

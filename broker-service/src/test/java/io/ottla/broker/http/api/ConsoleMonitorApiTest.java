@@ -9,6 +9,7 @@ import io.ottla.broker.admin.monitor.FakeNodes;
 import io.ottla.broker.admin.monitor.Statuses;
 import io.ottla.broker.catalog.MetadataSource.MetadataPage;
 import io.ottla.common.metadata.ConfigResource;
+import io.ottla.common.metadata.MetadataLevel;
 import io.ottla.common.metadata.MetadataRecord;
 import io.ottla.common.metadata.QuorumRecovery;
 import io.ottla.common.metadata.json.MetadataJson;
@@ -113,7 +114,8 @@ class ConsoleMonitorApiTest {
   @Test
   void theOverviewCountsOnlyVisibleTopics() throws Exception {
     String counts = "{'cluster_id':'c1','broker_id':1,'metadata_index':" + server.cluster.image().index()
-        + ",'brokers_in_service':3,'brokers_fenced':1,'recovery_in_progress':false,";
+        + ",'brokers_in_service':3,'brokers_fenced':1,'recovery_in_progress':false,'kafka_listeners':{},"
+        + "'version':'" + MetadataLevel.VERSION + "','metadata_level':" + server.cluster.image().level() + ",";
     assertThat(get("admin", "overview"))
         .isEqualTo(json(counts + "'topics':5,'partitions':6,'under_replicated':5,'under_min_isr':1,'offline':1}"));
     assertThat(get("alice", "overview"))
@@ -123,7 +125,7 @@ class ConsoleMonitorApiTest {
   @Test
   void anUnfinishedRecoveryAndKeptLogsAreReported() throws Exception {
     change(QuorumRecovery.recordsOfStart(7).toArray(MetadataRecord[]::new));
-    nodes.usage.put(1, completedFuture(new UsageResponse(0, 0, 0, 0, 0, List.of(), List.of(), null, 2)));
+    nodes.usage.put(1, completedFuture(new UsageResponse(0, 0, 0, 0, 0, List.of(), List.of(), null, 2, "1.2.3")));
     assertThat(get("alice", "overview").path("recovery_in_progress").asBoolean()).isTrue();
     assertThat(get("admin", "brokers").path("brokers").path(0).path("kept_logs").asInt()).isEqualTo(2);
     change(QuorumRecovery.recordOfFinish());
@@ -180,12 +182,12 @@ class ConsoleMonitorApiTest {
 
   @Test
   void theLogsOfABrokerThatNeverRespondsAreUnknown() throws Exception {
-    reports(1, List.of(), List.of(new ReplicaUsage(id("b1"), 0, true, 2, 8, 9, 400)));
-    reports(2, List.of(), List.of(new ReplicaUsage(id("b1"), 0, false, 0, 7, 8, 300)));
+    reports(1, List.of(), List.of(new ReplicaUsage(id("b1"), 0, true, 2, 8, 9, 400, 5L)));
+    reports(2, List.of(), List.of(new ReplicaUsage(id("b1"), 0, false, 0, 7, 8, 300, null)));
     nodes.usage.put(3, new CompletableFuture<>());
     assertThat(get("bob", "topics/b1/replicas")).isEqualTo(json("""
         {'partitions':[{'partition':0,'leader':1,'leader_epoch':0,'isr':[1,2],'elr':[],'adding':[],'removing':[],
-        'log_start_offset':2,'high_watermark':8,'remote_bytes':null,
+        'log_start_offset':2,'high_watermark':8,'last_stable_offset':5,'remote_bytes':null,
         'replicas':[{'broker_id':1,'log_end_offset':9,'bytes':400},
         {'broker_id':2,'log_end_offset':8,'bytes':300},{'broker_id':3,'log_end_offset':null,'bytes':null}]}]}"""));
   }
@@ -198,7 +200,7 @@ class ConsoleMonitorApiTest {
     assertThat(brokers.get(0)).isEqualTo(json("""
         {'broker_id':1,'state':'ACTIVE','host':'broker-1','port':8081,'rack':null,'epoch':1,'leaders':4,'replicas':6,
         'reachable':true,'log_bytes':10,'disk_total_bytes':100,'disk_usable_bytes':60,'heap_used_bytes':7,
-        'heap_max_bytes':9,'kept_logs':0}"""));
+        'heap_max_bytes':9,'kept_logs':0,'version':null,'kafka_listeners':{}}"""));
     assertThat(brokers.findValuesAsText("state")).containsExactly("ACTIVE", "ACTIVE", "ACTIVE", "FENCED");
     assertThat(brokers.findValuesAsText("reachable")).containsExactly("true", "true", "false", "false");
     assertThat(brokers.findValuesAsText("disk_usable_bytes")).containsExactly("60", "null", "null", "null");
@@ -323,5 +325,22 @@ class ConsoleMonitorApiTest {
     end(second);
     server.cluster.stopping = true;
     assertThat(server.get("bob", EVENTS).statusCode()).isEqualTo(503);
+  }
+
+  @Test
+  void theHistoryHasOnlyVisibleChangesAndTheNewestFirst() throws Exception {
+    change(retention("a-2", 5_000));
+    change(retention("b1", 5_000));
+    for (String topic : List.of("a-1", "b1")) {
+      change(new MetadataRecord.PartitionChange(id(topic), 0, null, null, null, null, null, null, -1, null, null));
+    }
+
+    JsonNode all = get("admin", "history").path("changes");
+    assertThat(all.at("/0/partitions").asInt()).isEqualTo(2);
+    assertThat(all.findValuesAsText("name")).startsWith("b1", "a-2");
+    JsonNode own = get("alice", "history").path("changes");
+    assertThat(own.at("/0/partitions").asInt()).isEqualTo(1);
+    assertThat(own.at("/1/topic/name").asText()).isEqualTo("a-2");
+    assertThat(own.toString()).doesNotContain("b1", "broker_id");
   }
 }

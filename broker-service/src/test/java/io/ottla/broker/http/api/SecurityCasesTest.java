@@ -183,7 +183,7 @@ class SecurityCasesTest {
         "listTopics", "listTopicResources", "listAllTopicConfigs", "listReassignments", "listBrokerReplicas",
         "listConsumerGroups", "listQueues", "listSubscriptions", "listTransactions", "listGroups", "consoleOverview",
         "consoleTopics", "consolePartitions", "listSubjects", "listRegisteredSchemas", "exportRegistry",
-        "listGroupConfigs",
+        "listGroupConfigs", "consoleHistory",
         // The registry's global settings are public. RegistryAccessApiTest covers the ids, which do not exist here.
         "listSchemaTypes", "listSchemaContexts", "describeRegistryConfig", "describeRegistryMode",
         "describeRegisteredSchema", "registeredSchemaText", "describeSchemaByGuid", "listSchemaSubjects",

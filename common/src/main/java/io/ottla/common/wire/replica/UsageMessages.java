@@ -55,15 +55,17 @@ public final class UsageMessages {
    * @param diskTotalBytes the sum over the online log directories, or 0 before the first measurement
    * @param moves null if they were not requested, or if the broker's version does not report them
    * @param keptLogs the number of logs that the broker keeps after a quorum recovery
+   * @param version the broker's version, or null if that version does not report it
    */
   public record UsageResponse(long logBytes, long diskTotalBytes, long diskUsableBytes, long heapUsedBytes,
       long heapMaxBytes, List<LeaderUsage> leaders, List<ReplicaUsage> replicas,
       @JsonInclude(JsonInclude.Include.NON_NULL) @Nullable List<MoveUsage> moves,
-      @JsonInclude(JsonInclude.Include.NON_DEFAULT) long keptLogs) {
+      @JsonInclude(JsonInclude.Include.NON_DEFAULT) long keptLogs,
+      @JsonInclude(JsonInclude.Include.NON_NULL) @Nullable String version) {
 
     public UsageResponse(long logBytes, long diskTotalBytes, long diskUsableBytes, long heapUsedBytes,
         long heapMaxBytes, List<LeaderUsage> leaders, List<ReplicaUsage> replicas, @Nullable List<MoveUsage> moves) {
-      this(logBytes, diskTotalBytes, diskUsableBytes, heapUsedBytes, heapMaxBytes, leaders, replicas, moves, 0);
+      this(logBytes, diskTotalBytes, diskUsableBytes, heapUsedBytes, heapMaxBytes, leaders, replicas, moves, 0, null);
     }
 
     public UsageResponse(long logBytes, long diskTotalBytes, long diskUsableBytes, long heapUsedBytes,
@@ -79,6 +81,7 @@ public final class UsageMessages {
     }
   }
 
+  /** @param lastStableOffset null unless the replica is the leader, and its broker's version reports the offset */
   public record ReplicaUsage(UUID topicId, int partition, boolean leader, long logStartOffset, long highWatermark,
-      long logEndOffset, long bytes) {}
+      long logEndOffset, long bytes, @JsonInclude(JsonInclude.Include.NON_NULL) @Nullable Long lastStableOffset) {}
 }
