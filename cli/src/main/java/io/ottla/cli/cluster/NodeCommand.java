@@ -19,6 +19,8 @@ import picocli.CommandLine.Parameters;
     subcommands = {NodeCommand.Start.class, NodeCommand.Stop.class, NodeCommand.Restart.class},
     footer = {"", "Examples:", "  ottla node stop 101", "  ottla node restart 1"})
 public final class NodeCommand extends CommandGroup {
+  private static final Duration LOCK_WAIT = Duration.ofMinutes(5);
+
   /** A command that acts on one node while it holds the lock of the node's cluster. */
   abstract static class Action extends BaseCommand implements Callable<Integer> {
     @Mixin
@@ -33,8 +35,14 @@ public final class NodeCommand extends CommandGroup {
       LocalCluster cluster = options.clusters(context()).stream().filter(one -> one.spec().node(id).isPresent())
           .findFirst().orElseThrow(() -> new CommandFailure(ExitCode.NOT_FOUND,
               "no node " + id + " in the local cluster", "`ottla status` shows the ids"));
-      cluster.directory().exclusively(() -> apply(cluster, cluster.spec().node(id).orElseThrow()));
+      NodeSpec node = cluster.spec().node(id).orElseThrow();
+      cluster.directory().exclusively(LOCK_WAIT,
+          () -> console().printErr("waiting for another ottla command on this cluster"), () -> apply(cluster, node));
+      afterUnlock(cluster, node);
       return ExitCode.OK;
+    }
+
+    void afterUnlock(LocalCluster cluster, NodeSpec node) throws InterruptedException {
     }
 
     /** Starts the node unless it is running. With a timeout of 0, it does not wait until the node is ready. */
@@ -60,10 +68,21 @@ public final class NodeCommand extends CommandGroup {
         description = "Return as soon as the process starts. Use this if the cluster is broken and the node cannot "
             + "become ready.")
     private boolean noWait;
+    private boolean wasRunning;
 
     @Override
     void apply(LocalCluster cluster, NodeSpec node) throws InterruptedException {
-      start(cluster, node, noWait ? 0 : waitSeconds);
+      wasRunning = cluster.process(node).running().isPresent();
+      start(cluster, node, 0);
+    }
+
+    /** The node may not become ready until a concurrent command has started another node, which needs the lock. */
+    @Override
+    void afterUnlock(LocalCluster cluster, NodeSpec node) throws InterruptedException {
+      if (!wasRunning && !noWait && waitSeconds != 0) {
+        cluster.awaitReady(List.of(node), Duration.ofSeconds(waitSeconds),
+            new ClusterStart.ProgressListener(console(), 1));
+      }
     }
   }
 

@@ -20,6 +20,7 @@ import java.nio.file.StandardOpenOption;
 import java.nio.file.attribute.BasicFileAttributes;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.security.SecureRandom;
+import java.time.Duration;
 import java.util.Base64;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -34,6 +35,7 @@ import org.jspecify.annotations.Nullable;
 public record DataDirectory(Path root) {
   private static final String STATE_FILE = "cluster.json";
   private static final int SECRET_BYTES = 32;
+  private static final long LOCK_RETRY_MS = 100;
 
   public DataDirectory {
     root = root.toAbsolutePath().normalize();
@@ -139,13 +141,28 @@ public record DataDirectory(Path root) {
 
   /** Runs the work while holding the directory's file lock. Fails if another command holds the lock. */
   public void exclusively(Work work) throws InterruptedException {
+    exclusively(Duration.ZERO, () -> {}, work);
+  }
+
+  /**
+   * Runs the work as soon as the directory's file lock is free.
+   *
+   * @param waiting runs once if the command has to wait
+   */
+  public void exclusively(Duration limit, Runnable waiting, Work work) throws InterruptedException {
+    long deadlineNs = System.nanoTime() + limit.toNanos();
     try {
       Files.createDirectories(root);
       try (FileChannel channel = FileChannel.open(root.resolve("lock"), StandardOpenOption.CREATE,
           StandardOpenOption.WRITE)) {
-        if (tryLock(channel) == null) {
-          throw new CommandFailure(ExitCode.CONFLICT, "another ottla command is working on " + root,
-              "wait for it to finish, then run this again");
+        for (int attempt = 0; tryLock(channel) == null; attempt++) {
+          if (System.nanoTime() - deadlineNs >= 0) {
+            throw new CommandFailure(ExitCode.CONFLICT, "another ottla command is working on " + root,
+                "wait for it to finish, then run this again");
+          }
+          if (attempt == 0)
+            waiting.run();
+          Thread.sleep(LOCK_RETRY_MS);
         }
         work.run();
       }

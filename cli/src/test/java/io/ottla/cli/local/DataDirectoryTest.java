@@ -9,7 +9,13 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
+import java.time.Duration;
+import java.util.List;
 import java.util.Map;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.FutureTask;
+import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -90,5 +96,24 @@ class DataDirectoryTest {
     boolean[] ran = {false};
     directory().exclusively(() -> ran[0] = true);
     assertThat(ran[0]).isTrue();
+  }
+
+  @Test
+  void aCommandThatWaitsForTheLockRunsAfterItsHolder() throws Exception {
+    List<String> order = new CopyOnWriteArrayList<>();
+    CountDownLatch waiting = new CountDownLatch(1);
+    FutureTask<Boolean> second = new FutureTask<>(() -> {
+      directory().exclusively(Duration.ofMinutes(1), waiting::countDown, () -> order.add("second"));
+      return true;
+    });
+
+    directory().exclusively(() -> {
+      Thread.startVirtualThread(second);
+      assertThat(waiting.await(1, TimeUnit.MINUTES)).isTrue();
+      order.add("first");
+    });
+    second.get();
+
+    assertThat(order).containsExactly("first", "second");
   }
 }
