@@ -16,9 +16,11 @@ import io.ottla.cli.cluster.StatusCommand;
 import io.ottla.cli.cluster.TrainCommand;
 import io.ottla.cli.command.BaseCommand;
 import io.ottla.cli.command.CommandGroup;
+import io.ottla.cli.command.ConnectionHelp;
 import io.ottla.cli.command.Context;
 import io.ottla.cli.configs.ConfigsCommand;
 import io.ottla.cli.consume.ConsumeCommand;
+import io.ottla.cli.consume.SearchCommand;
 import io.ottla.cli.consume.TailCommand;
 import io.ottla.cli.groups.GroupsCommand;
 import io.ottla.cli.local.Installation;
@@ -44,6 +46,7 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.Callable;
+import java.util.stream.Stream;
 import picocli.AutoComplete;
 import picocli.CommandLine;
 import picocli.CommandLine.Command;
@@ -63,7 +66,8 @@ public final class Ottla extends CommandGroup {
   private static final List<Class<?>> COMMANDS = List.of(StartCommand.Up.class, StartCommand.Dev.class,
       StatusCommand.class, NodeCommand.class, DownCommand.class, ServerCommand.class, TrainCommand.class,
       TopicsCommand.class, SchemasCommand.class, PartitionsCommand.class, BrokersCommand.class, ProduceCommand.class,
-      ConsumeCommand.class, TailCommand.class, QueuesCommand.class, WorkCommand.class, SubscriptionsCommand.class,
+      ConsumeCommand.class, TailCommand.class, SearchCommand.class,
+      QueuesCommand.class, WorkCommand.class, SubscriptionsCommand.class,
       GroupsCommand.class, TransactionsCommand.class, ConfigsCommand.class, UsersCommand.class, AclsCommand.class,
       KeysCommand.class, QuotasCommand.class, FeaturesCommand.class, QuorumCommand.class, MetadataCommand.class,
       BenchCommand.class, BackupCommand.class, RestoreCommand.class, StorageCommand.class, Completion.class);
@@ -108,7 +112,8 @@ public final class Ottla extends CommandGroup {
     line.setColorScheme(CommandLine.Help.defaultColorScheme(console.colour() ? Ansi.ON : Ansi.OFF));
     line.setUsageHelpAutoWidth(false).setUsageHelpWidth(100).setAbbreviatedOptionsAllowed(false)
         .setCaseInsensitiveEnumValuesAllowed(true).setExpandAtFiles(false);
-    line.setParameterExceptionHandler((failure, args) -> usage(console, failure));
+    line.setParameterExceptionHandler((failure, args) -> usage(console, failure, args));
+    ConnectionHelp.install(line);
     line.setExecutionExceptionHandler((failure, failed, parsed) -> report(console, failure, failed));
     return line.execute(arguments);
   }
@@ -126,10 +131,13 @@ public final class Ottla extends CommandGroup {
     return line;
   }
 
-  private static int usage(Console console, ParameterException failure) {
+  private static int usage(Console console, ParameterException failure, String[] arguments) {
     CommandLine line = failure.getCommandLine();
     console.printErr("ottla: " + failure.getMessage());
-    if (!CommandLine.UnmatchedArgumentException.printSuggestions(failure, line.getErr())) {
+    if (line.getCommandSpec().findOption("--server") != null
+        && Stream.of(arguments).anyMatch(one -> one.matches("--(bootstrap-servers?|broker-list)(=.*)?"))) {
+      console.printErr("       this command uses the REST API: pass a broker's HTTP port, as in --server HOST:8082");
+    } else if (!CommandLine.UnmatchedArgumentException.printSuggestions(failure, line.getErr())) {
       console.printErr("       `" + line.getCommandSpec().qualifiedName() + " --help` shows the usage");
     }
     return ExitCode.USAGE;

@@ -208,7 +208,7 @@ class MaintenanceCommandsTest {
         .willReturn(okJson("{\"data\":[]}")));
     Outcome outcome = SERVER.run(new Cli(home).onTerminal(), "partitions", "reassign", "t:0=1,2,4", "--wait");
     assertThat(outcome.exitCode()).as(outcome.err()).isEqualTo(ExitCode.OK);
-    assertThat(outcome.out()).isEqualTo("1 partitions moved\n");
+    assertThat(outcome.out()).isEqualTo("1 partition reassigned\n");
     assertThat(outcome.err()).contains("0 of 1 moved; t:0: Brokers [4] are catching up.");
   }
 

@@ -129,7 +129,8 @@ public final class UsersCommand extends CommandGroup {
     new Credentials(() -> controllers.active(context()), console()::warnOnce)
         .makeAdministrator(user, password(file, user))
         .forEach(removed -> console().printErr("removed " + Json.compact(removed)));
-    console().print(user + " can log in and change the cluster");
+    console().print(user
+        + console().wording(" can authenticate and administer the cluster", " can log in and change the cluster"));
   }
 
   private String password(@Nullable Path file, String user) {

@@ -106,13 +106,14 @@ public final class Backup {
       cluster.put("format", BackupDirectory.FORMAT_WITH_DELIVERY_SETTINGS);
     }
     directory.complete(cluster);
-    console.print("backed up " + described.size() + " topics and " + cluster.path("groups").size() + " groups");
+    console.print("backed up " + console.count(described.size(), "topic")
+        + " and " + console.count(cluster.path("groups").size(), "group"));
     if (cluster.has(StoredCredentials.FIELD)) {
       console
           .print("the backup contains credentials: " + StoredCredentials.count(cluster.path(StoredCredentials.FIELD)));
     }
     if (!storedQueues.isEmpty()) {
-      console.print("the backup contains " + StoredQueue.count(storedQueues));
+      console.print("the backup contains " + StoredQueue.count(console, storedQueues));
     }
     if (!registry.summary().isEmpty()) {
       console.print("the backup contains " + registry.summary());
@@ -166,7 +167,7 @@ public final class Backup {
     try (file) {
       Console out = new Console(InputStream.nullInputStream(), file, console.err(), Terminals.NONE, false);
       new ConsumeRun(out, client,
-          new ConsumeRun.Request(topic.name(), partitions, true, null, false, -1, false, false, false,
+          new ConsumeRun.Request(topic.name(), partitions, true, null, null, false, -1, false, false, false,
               ReadFormat.BINARY))
           .run();
     }

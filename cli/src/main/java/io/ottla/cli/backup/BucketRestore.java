@@ -67,7 +67,8 @@ final class BucketRestore implements QueueTopics {
     unfinished.values().forEach(topic -> console.print("would restore " + topic.summary()));
     new StoredGroups(checkpoint.path("groups")).reportLowered(unfinished, console::printErr);
     queues().forEach(this::reportLowered);
-    console.print("would restore " + unfinished.size() + " topics, " + StoredQueue.count(queues())
+    console.print("would restore " + console.count(unfinished.size(), "topic")
+        + ", " + StoredQueue.count(console, queues())
         + "; nothing was changed");
     reportMissingRecords(unfinished);
     return finish();
@@ -83,7 +84,8 @@ final class BucketRestore implements QueueTopics {
         existing.stream().filter(topic -> !unfinished.containsKey(topic.name())).toList());
     restoreTopics(unfinished);
     console.print(
-        "restored " + unfinished.keySet().stream().filter(name -> !downloads.isStalled(name)).count() + " topics");
+        "restored "
+            + console.count(unfinished.keySet().stream().filter(name -> !downloads.isStalled(name)).count(), "topic"));
     createQueues();
     state.restoreAfterTopics();
     return finish();

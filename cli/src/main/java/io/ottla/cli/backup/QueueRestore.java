@@ -59,7 +59,7 @@ final class QueueRestore {
         failed.add(queue);
       }
     }
-    console.print("restored " + StoredQueue.count(restored));
+    console.print("restored " + StoredQueue.count(console, restored));
     if (!failed.isEmpty()) {
       console.printErr("to restore the remaining queues and subscriptions, fix the cause and run the restore again "
           + "with --only-queues");

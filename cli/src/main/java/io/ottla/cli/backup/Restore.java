@@ -101,7 +101,7 @@ public final class Restore {
       waiting.forEach(paused::reportAborted);
       throw failure;
     }
-    console.print("restored " + wanted.size() + " topics");
+    console.print("restored " + console.count(wanted.size(), "topic"));
     boolean groupConfigs = new StoredGroupConfigs(console, client).restore(cluster, queues, options);
     int exitCode = queues.isEmpty() ? ExitCode.OK
         : new QueueRestore(console, client,

@@ -5,6 +5,7 @@ import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.ottla.cli.client.QueueAddress;
 import io.ottla.cli.client.QueueClient;
 import io.ottla.cli.client.QueueClient.Kind;
+import io.ottla.cli.terminal.Console;
 import io.ottla.cli.terminal.Json;
 import java.util.Comparator;
 import java.util.List;
@@ -131,8 +132,8 @@ record StoredQueue(Kind kind, String name, String topic, boolean sharesName, Obj
   }
 
   /** Returns the numbers of queues and subscriptions, for a command's summary. */
-  static String count(List<StoredQueue> all) {
+  static String count(Console console, List<StoredQueue> all) {
     long queues = all.stream().filter(one -> one.kind == Kind.QUEUE).count();
-    return queues + " queues and " + (all.size() - queues) + " subscriptions";
+    return console.count(queues, "queue") + " and " + console.count(all.size() - queues, "subscription");
   }
 }

@@ -136,7 +136,7 @@ final class StoredRegistry {
         result.problems().forEach(console::printErr);
         throw new CommandFailure(ExitCode.FAILED, "the cluster rejected a part of the registry");
       }
-      console.print("restored " + result.imported() + " schema versions");
+      console.print("restored " + console.count(result.imported(), "schema version"));
     } catch (CommandFailure failure) {
       throw explained("no topic was restored, because the schemas cannot be restored: ", failure);
     }

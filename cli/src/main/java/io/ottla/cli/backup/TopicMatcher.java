@@ -148,7 +148,7 @@ final class TopicMatcher implements QueueTopics {
     Console capture = new Console(InputStream.nullInputStream(), new PrintStream(line, false, StandardCharsets.UTF_8),
         new PrintStream(OutputStream.nullOutputStream(), false, StandardCharsets.UTF_8), Terminals.NONE, false);
     new ConsumeRun(capture, client,
-        new ConsumeRun.Request(name, List.of(partition), false, offset, false, 1, false, false, false,
+        new ConsumeRun.Request(name, List.of(partition), false, offset, null, false, 1, false, false, false,
             ReadFormat.BINARY))
         .run();
     return line.toByteArray();

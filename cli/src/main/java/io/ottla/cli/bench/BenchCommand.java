@@ -82,8 +82,9 @@ public final class BenchCommand extends BaseCommand implements Callable<Integer>
       Supplier<Map<String, String>> after) throws InterruptedException {
     try (HttpTarget target = new HttpTarget(urls, options, as, console()::warnOnce)) {
       target.durability().ifPresent(durability -> setting.put("durability", durability));
-      BenchReport report = new Bench(options, target, console()::printErr).run(subject, setting);
-      report.with(after.get()).publish(options, console()::print);
+      BenchReport report = new Bench(options, target, line -> console().printErr(TerminalTerms.apply(console(), line)))
+          .run(subject, setting);
+      report.with(after.get()).publish(options, line -> console().print(TerminalTerms.apply(console(), line)));
     }
   }
 }

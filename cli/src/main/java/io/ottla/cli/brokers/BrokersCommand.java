@@ -2,8 +2,10 @@ package io.ottla.cli.brokers;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.ottla.cli.client.ClusterClient;
 import io.ottla.cli.client.Maintenance;
 import io.ottla.cli.client.Maintenance.Partition;
+import io.ottla.cli.client.Reply;
 import io.ottla.cli.client.ServerUnreachable;
 import io.ottla.cli.command.ClientCommand;
 import io.ottla.cli.command.CommandGroup;
@@ -18,7 +20,10 @@ import io.ottla.cli.terminal.Table;
 import java.net.URI;
 import java.util.List;
 import java.util.Locale;
+import java.util.Map;
 import java.util.Optional;
+import java.util.TreeMap;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
@@ -41,7 +46,8 @@ public final class BrokersCommand extends CommandGroup {
 
     @Override
     public Integer call() {
-      JsonNode brokers = new Maintenance(client()).brokers();
+      ClusterClient client = client();
+      JsonNode brokers = new Maintenance(client).brokers();
       if (json) {
         console().print(Json.compact(brokers));
         return ExitCode.OK;
@@ -57,7 +63,19 @@ public final class BrokersCommand extends CommandGroup {
             broker.path("replicas").asInt());
       }
       table.printTo(console());
+      if (console().terminals().out())
+        printKafkaListeners(client.read("/ottla/v1/brokers", ClusterClient.JSON));
       return ExitCode.OK;
+    }
+
+    /** Prints nothing if the broker's version does not report the listeners. */
+    private void printKafkaListeners(Reply brokers) {
+      if (!brokers.ok())
+        return;
+      brokers.json().findValues("kafka_listeners").stream().flatMap(JsonNode::propertyStream)
+          .collect(Collectors.toMap(Map.Entry::getKey, one -> one.getValue().asText(), (a, b) -> a + "," + b,
+              TreeMap::new))
+          .forEach((name, servers) -> console().print("\nlistener " + name + ": bootstrap.servers=" + servers));
     }
   }
 

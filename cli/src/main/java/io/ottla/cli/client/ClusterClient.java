@@ -242,6 +242,10 @@ public final class ClusterClient {
     if (reason.contains("certification path")) {
       return "the broker's certificate is not trusted: specify its CA with --ca-file";
     }
+    if (reason.contains("EOF reached") || reason.contains("received no bytes") || reason.contains("Connection reset")) {
+      return "the server closed the connection: check that --server has a broker's HTTP port, such as 8082, and not "
+          + "its Kafka port, and that the broker is running";
+    }
     return "check that the cluster is running: `ottla status` shows the local cluster, `--server URL` selects another "
         + "cluster"
         + (reason.contains("connect timed out") ? ", --connect-timeout sets a longer timeout" : "");

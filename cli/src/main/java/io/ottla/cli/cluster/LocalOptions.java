@@ -15,6 +15,13 @@ final class LocalOptions {
       description = "The cluster's data directory. Default: the directories of `up` and `dev`.")
   private @Nullable Path dataDirectory;
 
+  LocalOptions() {
+  }
+
+  LocalOptions(@Nullable Path dataDirectory) {
+    this.dataDirectory = dataDirectory;
+  }
+
   /** Returns the cluster in {@code --data-dir}, or else those in the default directories. Fails if there is none. */
   List<LocalCluster> clusters(Context context) {
     List<LocalCluster> clusters = find(context);

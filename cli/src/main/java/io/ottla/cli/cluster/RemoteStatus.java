@@ -3,6 +3,7 @@ package io.ottla.cli.cluster;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.ottla.cli.client.ClusterClient;
 import io.ottla.cli.client.HttpTransport;
 import io.ottla.cli.client.HttpTransport.Call;
 import io.ottla.cli.client.HttpTransport.Result;
@@ -10,6 +11,7 @@ import io.ottla.cli.client.Maintenance;
 import io.ottla.cli.command.Context;
 import io.ottla.cli.command.ControllerOptions;
 import io.ottla.cli.command.ServerOptions;
+import io.ottla.cli.local.LocalCluster;
 import io.ottla.cli.terminal.Console;
 import io.ottla.cli.terminal.Json;
 import io.ottla.cli.terminal.Table;
@@ -18,13 +20,16 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
+import java.util.Map;
+import java.util.Objects;
+import org.jspecify.annotations.Nullable;
 
 /** The status of a cluster that was not started locally, as reported by its controllers and brokers. */
 final class RemoteStatus {
   private static final Duration TIMEOUT = Duration.ofSeconds(2);
 
   /** One node of the cluster. Its state is the Raft role for a controller, and the registration state for a broker. */
-  private record Node(int id, String role, String address, String state, boolean inService) {}
+  private record Node(int id, String role, @Nullable String address, String state, boolean inService) {}
 
   private final List<Node> nodes = new ArrayList<>();
   private int replicas;
@@ -33,13 +38,32 @@ final class RemoteStatus {
   private RemoteStatus() {
   }
 
-  static RemoteStatus query(Context context) throws InterruptedException {
+  /** Queries the controllers directly if their addresses are known, and otherwise through a broker. */
+  static RemoteStatus query(Context context, ServerOptions server) throws InterruptedException {
     RemoteStatus status = new RemoteStatus();
-    for (URI controller : new ControllerOptions().urls(context)) {
-      status.addController(context.internalTransport(null), controller);
+    Map<String, String> environment = context.environment();
+    boolean throughBroker = server.namesServer() || (server.dataDirectory() == null
+        && environment.containsKey("OTTLA_SERVER") && environment.getOrDefault("OTTLA_CONTROLLERS", "").isBlank()
+        && context.localClusters(null).noneMatch(LocalCluster::isRunning));
+    ClusterClient client = server.client(context);
+    if (throughBroker) {
+      client.get("/ottla/v1/quorum").path("nodes").forEach(status::addReportedController);
+    } else {
+      for (URI controller : new ControllerOptions(server.dataDirectory()).urls(context)) {
+        status.addController(context.internalTransport(server.dataDirectory()), controller);
+      }
     }
-    new Maintenance(new ServerOptions().client(context)).brokers().forEach(status::addBroker);
+    new Maintenance(client).brokers().forEach(status::addBroker);
     return status;
+  }
+
+  /** Adds a controller by the rules of {@link #isInService}. A broker does not disclose its internal address. */
+  private void addReportedController(JsonNode node) {
+    String state = node.path("role").asText(node.path("state").asText("unreachable")).toLowerCase(Locale.ROOT);
+    boolean observes =
+        state.equals("observer") && !node.path("voter").asBoolean() && node.hasNonNull("last_contact_ms");
+    nodes.add(new Node(node.path("node_id").asInt(), "controller", null, state,
+        observes || state.equals("leader") || state.equals("follower")));
   }
 
   private void addController(HttpTransport transport, URI url) throws InterruptedException {
@@ -93,7 +117,8 @@ final class RemoteStatus {
       return;
     }
     Table table = new Table("ID", "ROLES", "STATE", "ADDRESS");
-    nodes.forEach(node -> table.row(node.id() < 0 ? "?" : node.id(), node.role(), node.state(), node.address()));
+    nodes.forEach(node -> table.row(node.id() < 0 ? "?" : node.id(), node.role(), node.state(),
+        Objects.requireNonNullElse(node.address(), "-")));
     table.printTo(console);
     console.print("");
     console.print(inSync + " of " + replicas + " replicas are in sync");

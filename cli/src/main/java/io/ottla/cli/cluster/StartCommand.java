@@ -31,7 +31,7 @@ public abstract class StartCommand extends BaseCommand implements Callable<Integ
   private @Nullable Integer basePort;
 
   @Option(names = "--set", paramLabel = "KEY=VALUE",
-      description = "A setting for every node, such as durability=os; repeatable. It is stored for later starts.")
+      description = "A setting for every node, such as num.partitions=6; repeatable. It is stored for later starts.")
   Map<String, String> settings = new LinkedHashMap<>();
 
   @Option(names = "--unset", paramLabel = "KEY",
@@ -100,12 +100,12 @@ public abstract class StartCommand extends BaseCommand implements Callable<Integ
     console.print("  data, logs  " + cluster.directory().root());
     new KafkaSummary(cluster).usage().forEach(console::print);
     console.print("");
-    console.print("Create a topic, write to it, read it:");
+    console.print(console.wording("Create a topic, produce a record and consume it:",
+        "Create a topic, write to it, read it:"));
     console.print("");
     console.print("  ./ottla topics create demo --partitions 6" + dataDirectory(cluster));
-    console.print("  curl -s -X POST " + first
-        + "/topics/demo -H 'Content-Type: application/json' -d "
-        + "'{\"records\":[{\"key\":\"a\",\"value\":{\"hello\":\"world\"}}]}'");
+    console.print("  curl -s " + first + "/topics/demo/records -H 'Content-Type: application/json' "
+        + "-H 'Record-Key: a' -d '{\"hello\":\"world\"}'");
     console.print("  ./ottla consume demo --from-beginning" + dataDirectory(cluster));
   }
 
@@ -118,7 +118,7 @@ public abstract class StartCommand extends BaseCommand implements Callable<Integ
 
   @Command(name = "up", description = "Start a local cluster and wait until it accepts produce requests.",
       footer = {"", "Examples:", "  ottla up", "  ottla up --brokers 4    # one more broker, if there are three",
-          "  ottla up --set durability=os",
+          "  ottla up --set num.partitions=6",
           "  ottla up --unset http.max.records --restart    # change a cluster that is running",
           "  ottla up --data-dir /tmp/second --base-port 20000    # a second cluster"})
   public static final class Up extends StartCommand {
@@ -143,7 +143,8 @@ public abstract class StartCommand extends BaseCommand implements Callable<Integ
     void printSummary(ClusterSpec spec, boolean started, double seconds) {
       if (started) {
         console().print(console().coloured(Console.Colour.STRONG, String.format(
-            "%d controllers and %d brokers serve, after %.1f s", spec.controllers().size(), spec.brokers().size(),
+            console().wording("%s and %s are ready after %.1f s", "%s and %s serve, after %.1f s"),
+            console().count(spec.controllers().size(), "controller"), console().count(spec.brokers().size(), "broker"),
             seconds)));
       }
     }
@@ -166,7 +167,7 @@ public abstract class StartCommand extends BaseCommand implements Callable<Integ
 
     @Override
     void printSummary(ClusterSpec spec, boolean started, double seconds) {
-      console().print(String.format("serving after %.1f s", seconds));
+      console().print(String.format(console().wording("ready after %.1f s", "serving after %.1f s"), seconds));
     }
   }
 }

@@ -1,6 +1,6 @@
 package io.ottla.cli.cluster;
 
-import io.ottla.cli.command.BaseCommand;
+import io.ottla.cli.command.ClientCommand;
 import io.ottla.cli.local.LocalCluster;
 import io.ottla.cli.local.NodeProbe.NodeStatus;
 import io.ottla.cli.local.NodeSpec;
@@ -12,21 +12,17 @@ import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.concurrent.Callable;
 import java.util.stream.Collectors;
 import picocli.CommandLine.Command;
-import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
-@Command(name = "status", description = "Show the nodes of the local cluster, or of the cluster in OTTLA_SERVER.",
-    footer = {"", "Examples:", "  ottla status",
+@Command(name = "status", description = "Show the nodes of the local cluster, or of the cluster at --server.",
+    footer = {"", "Examples:", "  ottla status", "  ottla status --server broker-1:8082",
         "  ottla status --json | jq -r '.nodes[] | select(.state != \"ready\") | .id'", "",
         "The states are ready, not-ready (responds, but must not receive requests), starting, unresponsive (running, "
-            + "but does not respond) and stopped. For the cluster in OTTLA_SERVER, the command shows the states that "
+            + "but does not respond) and stopped. With --server or OTTLA_SERVER, the command shows the states that "
             + "its controllers and brokers report."})
-public final class StatusCommand extends BaseCommand implements Callable<Integer> {
-  @Mixin
-  private LocalOptions options = new LocalOptions();
+public final class StatusCommand extends ClientCommand {
   @Option(names = "--json", description = "Print each node's ID, roles, state, PID, URLs, Kafka address and data "
       + "directory as JSON.")
   private boolean json;
@@ -36,13 +32,17 @@ public final class StatusCommand extends BaseCommand implements Callable<Integer
 
   @Override
   public Integer call() throws InterruptedException {
-    if (mustBeInSync || (options.nothingLocal(context()) && context().environment().containsKey("OTTLA_SERVER"))) {
-      RemoteStatus status = RemoteStatus.query(context());
+    LocalOptions options = new LocalOptions(server.dataDirectory());
+    boolean named = context().environment().containsKey("OTTLA_SERVER");
+    if (mustBeInSync || server.namesServer() || (named && options.nothingLocal(context()))) {
+      RemoteStatus status = RemoteStatus.query(context(), server);
       status.print(console(), json);
       return mustBeInSync && !status.inSync() ? ExitCode.FAILED : ExitCode.OK;
     }
     List<LocalCluster> clusters = options.clusters(context());
     Console console = console();
+    if (named && server.dataDirectory() == null)
+      console.printErr("this is the local cluster; use --server for the cluster in OTTLA_SERVER");
     if (json) {
       // Always print exactly one JSON object for scripts: the running cluster, or else the first cluster.
       console.print(

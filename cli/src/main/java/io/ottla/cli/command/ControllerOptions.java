@@ -25,6 +25,13 @@ public final class ControllerOptions {
   @Option(names = "--data-dir", paramLabel = "DIR", description = "Use the local cluster in this data directory.")
   private @Nullable Path dataDirectory;
 
+  public ControllerOptions() {
+  }
+
+  public ControllerOptions(@Nullable Path dataDirectory) {
+    this.dataDirectory = dataDirectory;
+  }
+
   public List<URI> urls(Context context) {
     if (!controllers.isEmpty())
       return controllers.stream().map(ServerOptions::url).toList();

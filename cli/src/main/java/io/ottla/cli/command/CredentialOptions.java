@@ -48,7 +48,8 @@ public final class CredentialOptions {
     Path chain = or(certificate, path(context, "OTTLA_CERT_FILE"));
     Path privateKey = certificate != null ? key : or(key, path(context, "OTTLA_KEY_FILE"));
     if (chain == null && privateKey != null) {
-      throw new IllegalArgumentException("--key names the private key of a client certificate, so it needs --cert");
+      throw new IllegalArgumentException("--key names the private key of a client certificate, so it needs --cert; "
+          + "`ottla produce` sets the key of records with --record-key");
     }
     try {
       return new ClientCredentials(authorization(context),

@@ -5,7 +5,7 @@ import picocli.CommandLine.TypeConversionException;
 
 /** Rejects an empty filter, which an unset shell variable would otherwise turn into a match for every record. */
 public final class FilterText implements ITypeConverter<String> {
-  public static final String SYNTAX = "in the syntax of the console's search, such as 'value.amount > 10'";
+  public static final String SYNTAX = "in the syntax of the console's filter, such as 'value.amount > 10'";
 
   @Override
   public String convert(String text) {

@@ -47,6 +47,11 @@ public final class ServerOptions {
     return dataDirectory;
   }
 
+  /** Returns whether the command line has {@code --server}. */
+  public boolean namesServer() {
+    return !servers.isEmpty();
+  }
+
   public Duration timeout() {
     if (timeoutSeconds < 1)
       throw new IllegalArgumentException("--timeout must be at least 1");
@@ -93,7 +98,7 @@ public final class ServerOptions {
 
   /** Returns the local cluster to use, or empty if a server is specified or no local cluster is running. */
   private Optional<LocalCluster> local(Context context) {
-    if (!servers.isEmpty() || context.environment().containsKey("OTTLA_SERVER"))
+    if (!servers.isEmpty() || (dataDirectory == null && context.environment().containsKey("OTTLA_SERVER")))
       return Optional.empty();
     return dataDirectory == null ? context.localClusters(null).filter(LocalCluster::isRunning).findFirst()
         : Optional.of(context.localCluster(dataDirectory));

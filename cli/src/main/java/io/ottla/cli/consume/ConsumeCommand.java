@@ -5,6 +5,7 @@ import io.ottla.cli.client.ClusterClient;
 import io.ottla.cli.client.HttpTransport;
 import io.ottla.cli.client.Topics;
 import io.ottla.cli.command.ClientCommand;
+import io.ottla.cli.command.Times;
 import io.ottla.cli.consume.ConsumeRun.Request;
 import io.ottla.cli.terminal.CommandFailure;
 import io.ottla.cli.terminal.ExitCode;
@@ -21,9 +22,9 @@ import picocli.CommandLine.Parameters;
         + "topic, partition, offset, timestamp, key, value and headers. Records are ordered within each partition.",
     footer = {"", "Examples:", "  ottla consume demo --from-beginning",
         "  ottla consume demo --from-beginning --follow --max 100",
-        "  ottla consume demo --partition 0 --offset 42 --values",
+        "  ottla consume demo --partition 0 --offset 42 --values", "  ottla consume demo --from-time 15m",
         "  ottla consume orders payments --group billing --from-beginning --follow", "",
-        "With --from-beginning or --offset, the command stops after the records that existed when it started, unless "
+        "With a start position, the command stops after the records that existed when it started, unless "
             + "you specify --follow. Otherwise it waits for new records until Ctrl-C or --max.",
         "",
         "Consumers with the same --group share the partitions, and the next run resumes after the last record written "
@@ -37,6 +38,9 @@ public final class ConsumeCommand extends ClientCommand {
   private @Nullable String group;
   @Option(names = "--from-beginning", description = "Start at the first record instead of at the end.")
   private boolean fromBeginning;
+  @Option(names = "--from-time", paramLabel = "TIME", converter = Times.class,
+      description = "Start at each partition's first record at or after this time, " + Times.SYNTAX + ".")
+  private @Nullable Long fromTime;
   @Option(names = "--follow", description = "Keep waiting for new records.")
   private boolean follow;
   @Option(names = {"-n",
@@ -62,7 +66,7 @@ public final class ConsumeCommand extends ClientCommand {
     boolean nearest = replica.isNearest();
     if (max == 0)
       return ExitCode.OK;
-    boolean atEnd = !fromBeginning && offset == null;
+    boolean atEnd = !fromBeginning && offset == null && fromTime == null;
     // A run that follows a topic without a group has one connection per partition. Other runs have only a few.
     if (group != null || !(follow || atEnd))
       HttpTransport.useLargeBuffers();
@@ -87,12 +91,17 @@ public final class ConsumeCommand extends ClientCommand {
     }
     String topic = topicNames.getFirst();
     return new ConsumeRun(console(), client,
-        new Request(topic, chosen(topic, described.getFirst().json()), fromBeginning, offset, follow || atEnd, max,
-            values, uncommitted, nearest, format))
+        new Request(topic, chosen(topic, described.getFirst().json()), fromBeginning, offset, fromTime,
+            follow || atEnd, max, values, uncommitted, nearest, format))
         .run();
   }
 
   private void validateOptions() {
+    if (fromTime != null && (fromBeginning || offset != null || group != null)) {
+      throw new CommandFailure(ExitCode.USAGE,
+          "--from-time cannot be combined with --from-beginning, --offset or --group",
+          group == null ? "" : "`ottla groups reset-offsets --to-datetime` changes a group's offsets");
+    }
     if (group != null && (offset != null || !partitions.isEmpty())) {
       throw new CommandFailure(ExitCode.USAGE,
           "--group cannot be combined with --partition or --offset, because the group determines the partitions and "

@@ -53,13 +53,15 @@ public final class ConsumeRun {
    * The options of a run.
    *
    * @param offset the start offset for every partition, or null to start at the beginning or at the end
+   * @param timeMs the start time for every partition, or null
    * @param max the maximum total number of records; negative for no limit
    * @param values whether to print only the raw values
    * @param uncommitted whether to also print the records of open and aborted transactions
    * @param nearest whether the broker may read its own followers
    */
   public record Request(String topic, List<Integer> partitions, boolean fromBeginning, @Nullable Long offset,
-      boolean follow, long max, boolean values, boolean uncommitted, boolean nearest, ReadFormat format) {}
+      @Nullable Long timeMs, boolean follow, long max, boolean values, boolean uncommitted, boolean nearest,
+      ReadFormat format) {}
 
   public ConsumeRun(Console console, ClusterClient client, Request request) {
     this.console = console;
@@ -119,11 +121,21 @@ public final class ConsumeRun {
 
   private Span span(int partition) {
     Offsets offsets = topics.offsets(request.topic(), partition);
-    Long requestedOffset = request.offset();
+    Long timeMs = request.timeMs();
+    Long requestedOffset = timeMs == null ? request.offset() : Long.valueOf(offsetAt(partition, timeMs));
     long end = request.uncommitted() ? offsets.highWatermark() : offsets.end();
     long start = requestedOffset != null ? requestedOffset : request.fromBeginning() ? offsets.beginning() : end;
     return new Span(partition, start, request.follow() ? Long.MAX_VALUE : end,
         request.uncommitted() ? Optional.empty() : HeldBack.of(request.topic(), partition, offsets));
+  }
+
+  /** Finds a time with a read, because the route for offsets does not search the records of open transactions. */
+  private long offsetAt(int partition, long timeMs) {
+    Reply reply = ClusterClient.checked(client.read("/topics/" + ClusterClient.segment(request.topic()) + "/partitions/"
+        + partition + "/records?max_records=1&timestamp=" + timeMs
+        + (request.uncommitted() ? "&isolation=read_uncommitted" : ""), ReadFormat.BINARY.mediaType()));
+    List<FetchedRecord> found = FetchedRecord.listOf(reply);
+    return found.isEmpty() ? reply.headers().firstValueAsLong("Next-Offset").orElseThrow() : found.getFirst().offset();
   }
 
   private void read(Span span) {

@@ -1,15 +1,12 @@
 package io.ottla.cli.consume;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import io.ottla.cli.client.AutoFormat;
 import io.ottla.cli.client.ClusterClient;
 import io.ottla.cli.client.HttpTransport.Call;
 import io.ottla.cli.client.LineStream;
-import io.ottla.cli.client.Reply;
 import io.ottla.cli.terminal.CommandFailure;
 import io.ottla.cli.terminal.Console;
 import io.ottla.cli.terminal.ExitCode;
-import io.ottla.cli.terminal.Json;
 import java.io.IOException;
 import java.net.URI;
 import java.time.Duration;
@@ -23,7 +20,6 @@ import org.jspecify.annotations.Nullable;
  * time, while the calling thread watches for a closed output pipe.
  */
 final class TailRun {
-  private static final String NDJSON = "application/x-ndjson";
   private static final int MISSED_KEEPALIVES = 3;
   private static final long SHORTEST_KEEPALIVE_MS = 1000;
   private static final long LONGEST_KEEPALIVE_MS = 5000;
@@ -57,7 +53,7 @@ final class TailRun {
     this.console = console;
     this.client = client;
     this.call = Call.get(path + "&format=" + format.label() + "&control=true&keepalive=" + keepaliveMs
-        + (filter == null ? "" : "&filter=" + ClusterClient.segment(filter)), NDJSON);
+        + (filter == null ? "" : "&filter=" + ClusterClient.segment(filter)), EventLines.NDJSON);
     this.filtered = filter != null;
     this.format = format;
     this.silenceLimit = Duration.ofMillis(MISSED_KEEPALIVES * keepaliveMs);
@@ -104,7 +100,7 @@ final class TailRun {
         if (isTail(stream) && (!filtered || appliesFilter(stream))) {
           print(stream);
         } else if (stream.status() != 200 && stream.status() != NOT_ACCEPTABLE) {
-          throw retriable(stream.toReply());
+          throw EventLines.retriable(stream.toReply());
         } else if (started || ++withoutTails < client.servers().size()) {
           // During a rolling upgrade, only some brokers serve tails or filter them.
           throw new IOException("this broker does not support " + (filtered ? "filtered tails" : "live tails"));
@@ -134,7 +130,8 @@ final class TailRun {
   }
 
   private static boolean isTail(LineStream stream) {
-    return stream.status() == 200 && stream.headers().firstValue("Content-Type").orElse("").startsWith(NDJSON);
+    return stream.status() == 200
+        && stream.headers().firstValue("Content-Type").orElse("").startsWith(EventLines.NDJSON);
   }
 
   /** A broker of an earlier version ignores the parameter, and sends all records. */
@@ -165,11 +162,7 @@ final class TailRun {
   }
 
   private void accept(LineStream stream, byte[] line) throws IOException {
-    JsonNode event = parse(stream, line);
-    if (event.has("error_code")) {
-      int code = event.path("error_code").asInt();
-      throw retriable(new Reply(stream.server(), code > 999 ? code / 100 : code, stream.headers(), line));
-    }
+    JsonNode event = EventLines.parse(stream, line, format);
     if (interrupted)
       console.printErr("continuing at " + stream.server());
     if (!started && !greeting.isEmpty())
@@ -177,22 +170,5 @@ final class TailRun {
     interrupted = false;
     started = true;
     events.accept(event);
-  }
-
-  private JsonNode parse(LineStream stream, byte[] line) {
-    try {
-      return format == ReadFormat.AUTO ? AutoFormat.event(line) : Json.parse(line);
-    } catch (IOException e) {
-      throw new CommandFailure(ExitCode.FAILED, stream.server() + " sent a line that is not JSON",
-          "check that the URL is the client port of an Ottla broker");
-    }
-  }
-
-  /** Returns an exception for an error that a retry may fix, and throws a {@link CommandFailure} for any other. */
-  private static IOException retriable(Reply error) {
-    CommandFailure failure = ClusterClient.failure(error);
-    if (error.status() < 500 && error.status() != 429 && error.status() != 408)
-      throw failure;
-    return new IOException(failure.text());
   }
 }

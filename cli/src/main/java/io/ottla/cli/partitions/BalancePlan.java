@@ -67,7 +67,7 @@ record BalancePlan(JsonNode json) {
       }
       moves.printTo(console);
       int unlisted = totalMoves() - json.path("moves").size();
-      console.print(unlisted > 0 ? "and " + unlisted + " more moves\n" : "");
+      console.print(unlisted > 0 ? "and " + console.count(unlisted, "more move") + "\n" : "");
     }
     Table brokers = new Table("BROKER", "RACK", "STATE", "REPLICAS", "DISK");
     for (JsonNode broker : json.path("brokers")) {

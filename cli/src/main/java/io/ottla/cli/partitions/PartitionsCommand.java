@@ -72,8 +72,9 @@ public final class PartitionsCommand extends CommandGroup {
         console().print(Json.compact(response));
       } else {
         console().print(
-            response.path("successes").size() + (wait ? " partitions moved" : " partitions are moving or moved "
-                + "already"));
+            console().count(response.path("successes").size(), "partition")
+                + (wait ? console().wording(" reassigned", " moved")
+                    : console().wording(" accepted for reassignment", " are moving or moved already")));
       }
       return exitCode;
     }
@@ -185,8 +186,9 @@ public final class PartitionsCommand extends CommandGroup {
       JsonNode response = maintenance.reassign(chosen.stream().map(one -> new Move(one, Optional.empty())).toList());
       int exitCode = report(console(), response, "successes");
       console()
-          .print(json ? Json.compact(response) : response.path("successes").size() + " partitions stay where they "
-              + "were");
+          .print(json ? Json.compact(response)
+              : console().wording("cancelled " + console().count(response.path("successes").size(), "reassignment"),
+                  response.path("successes").size() + " partitions stay where they were"));
       return exitCode;
     }
 

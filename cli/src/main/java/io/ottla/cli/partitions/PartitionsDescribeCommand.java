@@ -100,11 +100,15 @@ final class PartitionsDescribeCommand extends BaseCommand implements Callable<In
     int different = reports.count(Agreement.DIFFERENT);
     int apart = reports.count(Agreement.APART);
     console.print(topic + ": " + (different > 0
-        ? console.coloured(Console.Colour.BAD, different + " partitions with DIFFERENT contents")
+        ? console.coloured(Console.Colour.BAD, console.count(different, "partition")
+            + " with DIFFERENT contents")
         : apart > 0
-            ? console.coloured(Console.Colour.WARN, apart + " partitions whose replicas stand at different places")
+            ? console.coloured(Console.Colour.WARN, console.count(apart, "partition")
+                + console.wording(" whose replicas have different offsets",
+                    " whose replicas stand at different places"))
             : console.coloured(Console.Colour.GOOD,
-                digests ? "replicas are equal" : "replicas stand at the same place")));
+                digests ? "replicas are equal"
+                    : console.wording("replicas have the same offsets", "replicas stand at the same place"))));
     console.print("");
     Table table = digests
         ? new Table("PARTITION", "BROKER", "ROLE", "EPOCH", "START", "HW", "DURABLE", "END", "REPLICAS", "DIGEST")

@@ -14,6 +14,7 @@ import java.nio.charset.Charset;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -24,6 +25,7 @@ import picocli.CommandLine.Parameters;
     description = "Produce standard input to a topic, one record per line. Input that starts with a JSON object or "
         + "array is JSON; other input is text. Records with the same key stay in order.",
     footer = {"", "Examples:", "  printf 'one\\ntwo\\n' | ottla produce demo",
+        "  echo paid | ottla produce orders --record-key user-7 --record-header source=cli",
         "  ottla produce orders --key-field customer.id < orders.ndjson",
         "  ottla produce orders --input csv --key-field id < orders.csv",
         "  ottla consume orders --from-beginning | ottla produce copy", "",
@@ -37,7 +39,7 @@ import picocli.CommandLine.Parameters;
         "If the start of the input is invalid or ambiguous, the command fails before it writes anything. Every "
             + "request has an Idempotency-Key, so the command retries it at any broker without writing a record twice.",
         "",
-        "Keys require --acks all and a cluster at metadata level 3. Without keys, the command retries only records "
+        "Idempotency keys require --acks all and metadata level 3. Without them, the command retries only records "
             + "that were definitely not written. If a response is lost, it exits with code 7 and reports the affected "
             + "lines; --retry-unknown retries them instead.",
         "",
@@ -117,6 +119,8 @@ public final class ProduceCommand extends ClientCommand {
   private boolean json;
 
   @Mixin
+  private RecordOptions records = new RecordOptions();
+  @Mixin
   private EncodingOptions schemas = new EncodingOptions();
 
   @Override
@@ -129,11 +133,12 @@ public final class ProduceCommand extends ClientCommand {
         Duration.ofSeconds(retrySeconds), retryUnknown, skipRejected, printOffsets, json);
     ProduceRun.check(request);
     schemas.check();
+    UnaryOperator<InputRecord> overlay = records.overlay(input);
     ClusterClient client = client();
     Topics.ProduceTarget target = new Topics(client).produceTarget(topic);
     if (delay.isPositive())
       requireDelays(client, target);
-    return new ProduceRun(console(), client, request, target, schemas.encoding(target)).run();
+    return new ProduceRun(console(), client, request, target, schemas.encoding(target), overlay).run();
   }
 
   /** Fails unless every broker supports delays, because an older broker would write the records without them. */

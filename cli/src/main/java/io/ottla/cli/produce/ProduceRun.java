@@ -13,6 +13,7 @@ import java.time.Duration;
 import java.util.Locale;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
+import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -26,6 +27,7 @@ public final class ProduceRun {
   private final Console console;
   private final Request request;
   private final Encoding encoding;
+  private final UnaryOperator<InputRecord> overlay;
   private final boolean usesKeys;
   private final Tally tally = new Tally();
   private final Producer producer;
@@ -46,6 +48,13 @@ public final class ProduceRun {
       boolean printOffsets, boolean json) {}
 
   public ProduceRun(Console console, ClusterClient client, Request request, ProduceTarget target, Encoding encoding) {
+    this(console, client, request, target, encoding, UnaryOperator.identity());
+  }
+
+  /** @param overlay changes each record of the input */
+  ProduceRun(Console console, ClusterClient client, Request request, ProduceTarget target, Encoding encoding,
+      UnaryOperator<InputRecord> overlay) {
+    this.overlay = overlay;
     this.console = console;
     this.request = request;
     this.encoding = encoding;
@@ -122,7 +131,7 @@ public final class ProduceRun {
     while (true) {
       try {
         InputRecord input = source.next();
-        if (input == null || !producer.put(withPartition(encoding.prepare(input))))
+        if (input == null || !producer.put(withPartition(encoding.prepare(overlay.apply(input)))))
           return;
       } catch (BadLine e) {
         tally.rejected(e.line(), e.reason());
@@ -178,7 +187,8 @@ public final class ProduceRun {
           .put("settledThroughLine", counts.durableThrough()).put("seconds", seconds)));
     } else {
       console
-          .printErr(String.format(Locale.ROOT, "%,d records acknowledged in %.1f s (%,.0f/s)%s", counts.acknowledged(),
+          .printErr(String.format(Locale.ROOT, "%,d %s acknowledged in %.1f s (%,.0f/s)%s", counts.acknowledged(),
+              console.noun(counts.acknowledged(), "record"),
               seconds, counts.acknowledged() / seconds, counts.complete() && problem == null ? ""
                   : "; every line through " + counts.durableThrough() + " is settled"));
     }

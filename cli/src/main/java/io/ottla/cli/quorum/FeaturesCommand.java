@@ -12,7 +12,7 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
-@Command(name = "features", description = "Show the metadata feature level and the levels that each node supports.",
+@Command(name = "features", description = "Show the metadata level and the levels that each node supports.",
     footer = {"", "Examples:", "  ottla features", "  ottla features upgrade --dry-run", "",
         "When all nodes run a new version, use `upgrade` to enable its features."})
 public final class FeaturesCommand extends ClientCommand {
@@ -34,14 +34,14 @@ public final class FeaturesCommand extends ClientCommand {
     Table table = new Table("NODE", "ROLE", "SUPPORTS");
     feature.path("nodes").forEach(node -> table.row(node.path("node_id").asText(), node.path("role").asText(),
         node.path("max_level").isNull()
-            ? "no answer"
+            ? console().wording("no response", "no answer")
             : node.path("min_level").asText() + " to " + node.path("max_level").asText()));
     table.printTo(console());
     return ExitCode.OK;
   }
 
   @Command(name = "upgrade",
-      description = "Raise the metadata feature level. Older versions can then no longer join the cluster.",
+      description = "Raise the metadata level. Older versions can then no longer join the cluster.",
       footer = {"", "Examples:", "  ottla features upgrade --dry-run", "  ottla features upgrade"})
   void upgrade(@Mixin ServerOptions servers,
       @Option(names = "--level",

@@ -90,6 +90,21 @@ public final class Console {
     out.print('\n');
   }
 
+  /** Returns the first text if both outputs are terminals. Scripts may compare the second one, so it stays. */
+  public String wording(String forTerminals, String forScripts) {
+    return terminals.out() && terminals.err() ? forTerminals : forScripts;
+  }
+
+  /** Returns a number with its {@link #noun}. */
+  public String count(long number, String singular) {
+    return number + " " + noun(number, singular);
+  }
+
+  /** Returns the form of a noun for a number. Scripts always get the plural. */
+  public String noun(long number, String singular) {
+    return wording(number == 1 ? singular : singular + "s", singular + "s");
+  }
+
   /** Prints a message for the user to standard error. */
   public void printErr(String line) {
     out.flush();

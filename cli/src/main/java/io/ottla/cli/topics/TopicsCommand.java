@@ -68,7 +68,8 @@ public final class TopicsCommand extends CommandGroup {
         return ExitCode.OK;
       }
       console().print(json ? Json.compact(created)
-          : "created " + topic + ": " + created.path("partitions_count").asInt() + " partitions, replication factor "
+          : "created " + topic + ": " + console().count(created.path("partitions_count").asInt(), "partition")
+              + ", replication factor "
               + created.path("replication_factor").asInt());
       return ExitCode.OK;
     }
@@ -179,7 +180,8 @@ public final class TopicsCommand extends CommandGroup {
       long leaderless = partitions.stream().filter(partition -> partition.leader() < 0).count();
       long unhealthy = partitions.stream().filter(partition -> !partition.healthy()).count();
       String health = unhealthy == 0 ? console.coloured(Console.Colour.GOOD, "healthy")
-          : console.coloured(Console.Colour.BAD, leaderless + " partitions without leader, " + (unhealthy - leaderless)
+          : console.coloured(Console.Colour.BAD, console.count(leaderless, "partition")
+              + " without leader, " + (unhealthy - leaderless)
               + " with replicas out of sync");
       console.print(topic + ": " + health);
       console.print("");
