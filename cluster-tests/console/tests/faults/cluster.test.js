@@ -71,6 +71,15 @@ test('the console follows failures and the recovery without a reload', async (ou
     assert.equal(await changes.count(), 1);
   });
 
+  await outer.test('an overview that is opened later shows the fencing and the new leaders', async (t) => {
+    const events = (await openConsole(t)).getByRole('list', { name: 'Recent events' });
+    await events.getByText('Broker 103 was fenced').first().waitFor();
+    await events
+      .getByText(/The leader or ISR of|has leader 102/)
+      .first()
+      .waitFor();
+  });
+
   const page = await openLive(outer, 'quorum');
   const ring = (name) => page.getByRole('img', { name }).waitFor();
   const before = await api('GET', '/ottla/v1/quorum');

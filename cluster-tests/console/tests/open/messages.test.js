@@ -272,7 +272,7 @@ test('a search is kept in the URL, can be cancelled, and continues after each li
     );
   }
   const matches = range(0, 30).map((i) => i * 1000 + 7);
-  const page = await openConsole(t, `topics/${topic}/messages?limit=25`);
+  const page = await openConsole(t, `topics/${topic}/messages?limit=25&from=earliest`);
   const status = page.locator('#search-status');
   const search = async (filter) => {
     await control(page, 'Filter').fill(filter);

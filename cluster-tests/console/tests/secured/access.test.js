@@ -235,7 +235,7 @@ test('a read-only user sees no write control on any page, and the broker rejects
   const queries = { group: `?id=${group}`, subject: `?name=${topic}-value` };
   const paths = patterns.map((pattern) => pattern.replace(/:(\w+)/g, (_, name) => values[name]));
   const writing =
-    /^(create|new|add|delete|edit|set|reset|clone|produce|send|redrive|seek|replay|purge|pause|resume|rotate|enable|disable|elect|save)\b/i;
+    /^(create|reassign|abort|remove|new|add|delete|edit|set|reset|clone|produce|send|redrive|seek|replay|purge|pause|resume|rotate|enable|disable|elect|save)\b/i;
   const found = [];
   for (const path of [...paths, 'users?view=api-keys', 'users?view=quotas']) {
     await page.goto(`${brokerUrl()}/console/${path}${queries[path] ?? ''}`);

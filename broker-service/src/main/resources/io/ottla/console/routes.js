@@ -26,6 +26,7 @@ export const routes = {
   queue: () => import('./pages/queues/queue.js'),
   subscriptions: () => import('./pages/queues/subscriptions.js'),
   'subscriptions/:name': () => import('./pages/queues/subscription.js'),
+  transactions: () => import('./pages/transactions.js'),
   schemas: () => import('./pages/schemas/list.js'),
   'schemas/:id': () => import('./pages/schemas/id.js'),
   subject: () => import('./pages/schemas/subject.js'),

@@ -2,8 +2,8 @@ import { get, queryString } from './api.js';
 
 /**
  * The response of GET /ottla/v1/me. `may` has `create_topic`, `create_queue`, `alter_cluster` and `describe_cluster`;
- * for a topic also `read`, `write`, `delete`, `alter` and `alter_configs`; and for a group also `read_group` and
- * `delete_group`.
+ * for a topic also `read`, `write`, `delete`, `alter` and `alter_configs`; for a group also `read_group` and
+ * `delete_group`; and for a transactional id also `abort`.
  *
  * @typedef {object} Me
  * @property {string} principal
@@ -37,9 +37,9 @@ export function v3(rest) {
 }
 
 /**
- * Returns the user's permissions on a topic, a group or both. A page shows a control only if its permission is true.
+ * Returns the user's permissions on the given resources. A page shows a control only if its permission is true.
  *
- * @param {{topic?: string, group?: string}} resources
+ * @param {{topic?: string, group?: string, transaction?: string}} resources
  * @param {AbortSignal} [signal]
  * @returns {Promise<Me['may']>}
  */

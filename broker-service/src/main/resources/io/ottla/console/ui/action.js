@@ -1,5 +1,5 @@
 import { html, nothing } from 'lit';
-import { ApiError, send } from '../core/api.js';
+import { ApiError, request } from '../core/api.js';
 import { curl } from '../core/curl.js';
 import { PlainElement } from './element.js';
 import { notify } from './notices.js';
@@ -8,18 +8,38 @@ import { callout, command, failure, field } from './parts.js';
 /**
  * A change that the user confirms in a dialog. `values` are the named form controls; a checkbox that is off is absent.
  *
+ * @typedef {import('../core/api.js').Call} Call
  * @typedef {Record<string, string>} Values
  * @typedef {object} Action
  * @property {string} title
  * @property {string} submit the label of the button
  * @property {(values: Values) => unknown} [form] renders the explanation and the controls, after each input
- * @property {(values: Values) => import('../core/api.js').Call} call may throw an Error that explains invalid input
+ * @property {(values: Values) => Call | Call[]} call may throw an Error that explains invalid input
  * @property {string} [confirm] a name that the user must type, which marks the action as destructive
  * @property {boolean} [wide]
  * @property {(result: any, values: Values) => unknown} done returns the notice for the response; may throw an Error
  * @property {(error: Error) => string | undefined} [fieldOf] returns the name of the control that caused an error
  * @property {(error: Error, values: Values) => unknown} [explain] renders details below the message of an error
  */
+
+/**
+ * Sends requests one at a time, and stops at the first failure. Returns the last result and the broker's warnings.
+ *
+ * @param {Call[]} calls
+ */
+async function sendAll(calls) {
+  const warnings = new Set();
+  let result;
+  for (const [index, call] of calls.entries()) {
+    const response = await request(call).catch((error) => {
+      error.message += index > 0 ? ` The first ${index} of ${calls.length} requests had succeeded.` : '';
+      throw error;
+    });
+    warnings.add(response.headers.get('Warning')?.replaceAll('299 - ', ''));
+    result = JSON.parse((await response.text()) || 'null');
+  }
+  return { result, warning: [...warnings].filter(Boolean).join(' ') };
+}
 
 class ActionDialog extends PlainElement {
   /** @type {Values} */
@@ -74,8 +94,9 @@ class ActionDialog extends PlainElement {
     this.querySelector('[aria-invalid]')?.removeAttribute('aria-invalid');
     this.requestUpdate();
     try {
-      const result = await send(this.#action.call(this.#values));
-      notify(this.#action.done(result, this.#values));
+      const { result, warning } = await sendAll([this.#action.call(this.#values)].flat());
+      const notice = this.#action.done(result, this.#values);
+      notify(warning ? html`${notice} <span>Warning: ${warning}</span>` : notice);
       this.#outcome = { result, values: this.#values };
       this.#dialog.close();
     } catch (error) {
@@ -96,7 +117,8 @@ class ActionDialog extends PlainElement {
 
   #preview() {
     try {
-      return command(curl(this.#action.call(this.#values)));
+      const calls = [this.#action.call(this.#values)].flat();
+      return command(calls.map((call) => curl(call)).join('\n'));
     } catch (error) {
       return html`<p class="muted">${/** @type {Error} */ (error).message}</p>`;
     }

@@ -24,6 +24,7 @@ const SECTIONS = [
       ['Consumer groups', 'groups', 'groups'],
       ['Queues', 'queues', 'queues'],
       ['Subscriptions', 'subscriptions', 'subscriptions'],
+      ['Transactions', 'transactions', 'transactions'],
       ['Schemas', 'schemas', 'schemas'],
     ],
   ],

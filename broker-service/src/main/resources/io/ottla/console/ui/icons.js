@@ -6,6 +6,7 @@ const PATHS = {
   groups: 'M9 11a3 3 0 1 0 0-6 3 3 0 0 0 0 6zM3 20a6 6 0 0 1 12 0M16 5a3 3 0 0 1 0 6M18 15a6 6 0 0 1 3 5',
   queues: 'M4 13l3-8h10l3 8v6H4zM4 13h5l1 2h4l1-2h5',
   subscriptions: 'M4 11l16-7-6 16-3-7zM11 13l9-9',
+  transactions: 'M8 4H4v16h4M16 4h4v16h-4M9 12l2 2 4-4',
   schemas: 'M6 3h8l4 4v14H6zM14 3v4h4M9 12h6M9 16h6',
   brokers: 'M4 5h16v6H4zM4 13h16v6H4zM8 8h.01M8 16h.01',
   partitions: 'M4 4h16v16H4zM4 12h16M12 4v16',

@@ -25,6 +25,8 @@ import { bar } from './bar.js';
  * @property {number | null} heap_used_bytes
  * @property {number | null} heap_max_bytes
  * @property {number | null} [kept_logs] absent in the response of an older broker
+ * @property {string | null} [version]
+ * @property {Record<string, string>} [kafka_listeners]
  */
 
 export const KEPT_LOGS =

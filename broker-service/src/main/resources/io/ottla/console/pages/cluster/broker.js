@@ -20,6 +20,7 @@ import {
   leaderSkew,
   percent,
 } from './broker-parts.js';
+import { brokerSettings } from './broker-settings.js';
 
 /**
  * @typedef {import('./broker-parts.js').Broker} Broker
@@ -95,6 +96,10 @@ export default class BrokerPage extends Page {
   /** @type {Query<RestartCheck>} */
   #restartCheck = new Query(this, (signal) => get(this.#resource('restart-check'), signal), { on: () => true });
 
+  #settings = new Query(this, (signal) => get(this.#resource('configs'), signal), {
+    on: ({ type }) => type === 'broker',
+  });
+
   /** @param {string} name */
   #resource(name) {
     return v3(path`/brokers/${this.params.broker}/${name}`);
@@ -165,12 +170,15 @@ export default class BrokerPage extends Page {
           'Registration',
           facts([
             ['Address', address(broker)],
+            ['Kafka address', Object.values(broker.kafka_listeners ?? {}).join(', ') || '–'],
+            ['Version', broker.version ?? '–'],
             ['Rack', visible(broker.rack ?? 'None')],
             ['Broker epoch', html`<a href="quorum/log?from=${broker.epoch}">${count(broker.epoch)}</a>`],
           ]),
         )}
         ${card('Restart check', html`${check}${command(curl({ method: 'GET', path: this.#resource('restart-check') }))}`)}
-      </div>`;
+      </div>
+      ${brokerSettings(this, this.#settings)}`;
   }
 
   render() {

@@ -16,6 +16,7 @@ function brokerTable(brokers) {
       { title: 'Broker', cell: (one) => html`<a href="brokers/${one.broker_id}">Broker ${one.broker_id}</a>` },
       { title: 'State', cell: brokerState },
       { title: 'Address', cell: (one) => (one.rack ? `${address(one)} (${one.rack})` : address(one)) },
+      { title: 'Version', cell: (one) => one.version ?? '–' },
       {
         title: 'Leaders',
         cell: (one) => html`<span class="gauge">${bar(one.leaders, most)}${count(one.leaders)}</span>`,

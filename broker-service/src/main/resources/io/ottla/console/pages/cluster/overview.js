@@ -9,13 +9,14 @@ import { Page } from '../../ui/page.js';
 import { card, copyButton, empty, loaded, stats } from '../../ui/parts.js';
 import { table } from '../../ui/table.js';
 import { brokersQuery, brokerState } from './broker-parts.js';
+import { connectionCard } from './connection.js';
 import './guided-start.js';
 import { health } from './health.js';
 import { quorumQuery, quorumRing } from './quorum-parts.js';
 import { recentEvents } from './recent-events.js';
 
 /**
- * @typedef {import('./health.js').Overview} Overview
+ * @typedef {import('./health.js').Overview & import('./connection.js').Connection} Overview
  * @typedef {{name: string, partitions: number, records: number | null, bytes: number | null}} Topic
  */
 
@@ -98,6 +99,8 @@ customElements.define('ot-topics-panel', TopicsPanel);
 export default class OverviewPage extends Page {
   /** @type {Query<Overview>} */
   #overview = new Query(this, (signal) => get('/ottla/v1/overview', signal), { pollMs: POLL_MS, on: () => true });
+  /** @type {Query<{changes: import('./recent-events.js').Change[]}>} */
+  #history = new Query(this, (signal) => get('/ottla/v1/history', signal), { on: () => true });
   #nodes = session.me.may.describe_cluster ? { quorum: quorumQuery(this), brokers: brokersQuery(this) } : undefined;
   /** Once shown, the guide stays until it is closed, so that the user can also follow it in a terminal. */
   #guided = false;
@@ -125,7 +128,11 @@ export default class OverviewPage extends Page {
   }
 
   #panels() {
-    const events = card('Recent events', recentEvents(this.#nodes?.quorum.value?.history ?? []));
+    const terms = this.#nodes?.quorum.value?.history ?? [];
+    const events = card(
+      'Recent events',
+      loaded(this.#history, ({ changes }) => recentEvents(changes, terms)),
+    );
     if (!this.#nodes) {
       return html`<div class="columns"><ot-topics-panel></ot-topics-panel>${events}</div>
         <p class="muted">Traffic, brokers and controllers are shown to users with DESCRIBE on the cluster.</p>`;
@@ -142,6 +149,6 @@ export default class OverviewPage extends Page {
     const actions = html`<span class="muted cluster-id">Cluster <code>${id}</code>${copyButton(id, 'the cluster ID')}</span>`;
     const waiting = this.#overview.value === undefined && this.#overview.error === undefined;
     return html`${this.heading('Overview', { actions })} ${loaded(this.#overview, (overview) => this.#summary(overview))}
-    ${waiting ? nothing : this.#panels()}`;
+    ${waiting ? nothing : this.#panels()} ${this.#overview.value ? connectionCard(this.#overview.value) : nothing}`;
   }
 }

@@ -46,9 +46,13 @@ export default class PartitionsPage extends Page {
     (one) => `${one.topic}-${one.partition}`,
   );
 
+  get #showsInternal() {
+    return this.param('internal') === 'true';
+  }
+
   get #request() {
     const filters = { q: this.param('q'), problem: this.param('problem'), broker: this.param('broker') };
-    return `/ottla/v1/partitions${queryString({ ...filters, page: pageNumber(), page_size: PAGE_SIZE })}`;
+    return `/ottla/v1/partitions${queryString({ ...filters, internal: this.#showsInternal, page: pageNumber(), page_size: PAGE_SIZE })}`;
   }
 
   #filters() {
@@ -71,6 +75,9 @@ export default class PartitionsPage extends Page {
             html`<button aria-pressed=${problem === this.param('problem')} @click=${() => this.setParams({ problem, page: null })}>${text}</button>`,
         )}
       </div>
+      <button aria-pressed=${this.#showsInternal} @click=${() => this.setParams({ internal: this.#showsInternal ? null : 'true', page: null })}>
+        Show healthy internal partitions
+      </button>
     </div>`;
   }
 

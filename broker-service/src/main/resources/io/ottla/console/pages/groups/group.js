@@ -199,7 +199,7 @@ export default class GroupPage extends Page {
     const offset = (/** @type {Row} */ row) =>
       readable.has(row.topic_name)
         ? html`<a href=${messagesHref(row.topic_name, { p: row.partition_id, from: row.current_offset ?? '' })}
-            title="Show the messages from this offset">${row.current_offset}</a>`
+            title="Show the records from this offset">${row.current_offset}</a>`
         : row.current_offset;
     const uncommitted = (/** @type {Row} */ row) =>
       html`${row.current_offset === null ? nothing : html`<span class="muted">Starts at</span> ${offset(row)}`}

@@ -30,6 +30,11 @@ export function toBase64(bytes) {
   return btoa(binary);
 }
 
+/** @param {string} text */
+export function textToBase64(text) {
+  return toBase64(new TextEncoder().encode(text));
+}
+
 /**
  * Decodes UTF-8, and keeps a byte order mark. Returns null if the bytes are not valid UTF-8.
  *

@@ -25,9 +25,9 @@ const VIEWS = { json: 'JSON', text: 'Text', hex: 'Hex', base64: 'Base64' };
 
 /** @type {Record<number, string | undefined>} */
 const MISSING = {
-  40412: 'Compaction has removed this record',
+  40412: 'This offset has no readable record',
   41001: 'Retention or a deletion has removed this record',
-  41601: 'This offset has no record yet',
+  41601: 'This offset has no readable record yet',
 };
 
 /** A tail renders its page several times a second. @type {WeakMap<BinaryRecord, {key: string, template: unknown}>} */

@@ -19,11 +19,11 @@ export function download(name, parts) {
 /**
  * Saves the records of a list as NDJSON. Abridged records are read again in full.
  *
- * @param {string} topic
+ * @param {import('./source.js').Source} source
  * @param {import('./record.js').Row[]} rows
  */
-export async function downloadRows(topic, rows) {
+export async function downloadRows(source, rows) {
   const line = async (/** @type {import('./record.js').Row} */ row) =>
-    new Blob([toLine(row.abridged ? await readRecord(topic, row) : row)]);
+    new Blob([toLine(row.abridged ? await readRecord(source, row) : row)]);
   download('records.ndjson', await mapConcurrently([...rows], line));
 }

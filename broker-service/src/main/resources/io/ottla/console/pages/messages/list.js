@@ -6,16 +6,18 @@ import { Query } from '../../core/query.js';
 import { withQuery } from '../../core/router.js';
 import { icon } from '../../ui/icons.js';
 import { callout, command, empty, failure, loaded } from '../../ui/parts.js';
+import { blockedPartitions, heldBack, heldBackNotice } from '../topics/held-back.js';
 import { TopicPage } from '../topics/topic-page.js';
 import { ifPermitted } from './access.js';
 import { recordDetail } from './detail.js';
 import { downloadRows } from './download.js';
+import { MAX_COLUMNS, parseColumns, testedFields } from './fields.js';
 import { filterHelp } from './filter.js';
 import { formatPositions, parsePositions, parseStart } from './positions.js';
 import { parseRecordId } from './record.js';
 import { recordTable, removeStaleMarkers } from './rows.js';
 import { Search } from './search.js';
-import { locate, readPage, readRecord, recordsPath } from './source.js';
+import { locate, readPage, readParams, readRecord, recordsPath, sourceOf } from './source.js';
 import { Tail } from './tail.js';
 import { filterOf, FIRST_PAGE, LIMITS, toolbar } from './toolbar.js';
 
@@ -39,7 +41,8 @@ function isEmptyLog(page) {
  * The messages of a topic: a page of them, the matches of a search, or a live tail.
  *
  * The query parameters are `from`, `p` (partition), `limit`, `before` or `after` (the positions of a later page), `q`
- * (a filter), `cursor` (a search), `follow` (`1` or `paused`), and `m`, `view` and `all` (the detail pane).
+ * (a filter), `text`, `until` and `cursor` (a search), `follow` (`1` or `paused`), `isolation`, `key_as` and `value_as`
+ * (decoders), `columns`, and `m`, `view` and `all` (the detail pane).
  */
 export default class MessagesPage extends TopicPage {
   /** @type {Search | Tail | undefined} */
@@ -57,23 +60,32 @@ export default class MessagesPage extends TopicPage {
     this,
     async (signal) => {
       const position = parseRecordId(this.param('m'));
-      return position && readRecord(this.topic, position, signal);
+      return position && readRecord(this.#source, position, signal);
     },
-    { key: () => this.param('m') },
+    { key: () => [this.param('m'), readParams(this)] },
   );
+
+  #blocked = blockedPartitions(this);
 
   get filter() {
     return filterOf(new URLSearchParams(location.search));
   }
 
   get mode() {
-    return this.param('follow') ? 'tail' : this.filter ? 'search' : 'browse';
+    return this.param('follow')
+      ? 'tail'
+      : this.filter || this.param('text') || this.param('until')
+        ? 'search'
+        : 'browse';
   }
 
-  /** A search reads forward, so it cannot start at the end. @returns {import('./positions.js').Start | null} */
   get start() {
-    const start = parseStart(this.mode === 'tail' ? '' : this.param('from'));
-    return this.mode === 'search' && start?.kind === 'latest' ? parseStart('earliest') : start;
+    return parseStart(this.mode === 'tail' ? '' : this.param('from'));
+  }
+
+  get until() {
+    const end = parseStart(this.param('until'));
+    return end?.kind === 'time' ? end.value : undefined;
   }
 
   get limit() {
@@ -81,8 +93,21 @@ export default class MessagesPage extends TopicPage {
     return limit >= 1 ? Math.min(limit, Math.max(...LIMITS)) : DEFAULT_LIMIT;
   }
 
+  /** Unless the user has chosen columns, the fields that the filter tests show why a record matches. */
+  get #columns() {
+    return this.param('columns') ? parseColumns(this.param('columns')) : testedFields(this.filter);
+  }
+
   get #source() {
-    return { topic: this.topic, partition: /^\d{1,9}$/.test(this.param('p')) ? Number(this.param('p')) : null };
+    const source = sourceOf(this);
+    const layout = { ...source.layout, columns: this.#columns.slice(0, MAX_COLUMNS), text: this.param('text') };
+    return { ...source, layout, partition: /^\d{1,9}$/.test(this.param('p')) ? Number(this.param('p')) : null };
+  }
+
+  get #heldBack() {
+    const { partition, isolation } = this.#source;
+    const partitions = isolation ? [] : (this.#blocked.value ?? []);
+    return heldBack(partitions.filter((one) => partition === null || one.partition === partition));
   }
 
   get #key() {
@@ -92,7 +117,8 @@ export default class MessagesPage extends TopicPage {
       start,
       limit,
       filter,
-      ['p', 'before', 'after', 'cursor'].map((one) => this.param(one)),
+      this.#source,
+      ['until', 'before', 'after', 'cursor'].map((one) => this.param(one)),
     ]);
   }
 
@@ -117,7 +143,7 @@ export default class MessagesPage extends TopicPage {
     const newestFirst = start.kind === 'latest';
     const backward = before !== null || (after === null && newestFirst);
     const located = await locate(this.#source, before ?? after ?? start, signal);
-    const page = await readPage(this.topic, located, backward, limit, signal);
+    const page = await readPage(this.#source, located, backward, limit, signal);
     return { ...located, ...page, rows: backward === newestFirst ? page.rows : page.rows.reverse() };
   }
 
@@ -142,7 +168,7 @@ export default class MessagesPage extends TopicPage {
   }
 
   willUpdate() {
-    const { start, limit, filter } = this;
+    const { start, until, limit, filter } = this;
     if (this.isConnected && this.#key !== this.#runKey) {
       const changed = () => this.requestUpdate();
       this.#runKey = this.#key;
@@ -150,7 +176,10 @@ export default class MessagesPage extends TopicPage {
       this.#run?.stop();
       this.#run = this.mode === 'tail' ? new Tail(this.#source, filter, limit, changed) : undefined;
       if (this.mode === 'search' && start) {
-        this.#run = new Search({ source: this.#source, filter, start, cursor: this.param('cursor'), limit }, changed);
+        this.#run = new Search(
+          { source: this.#source, filter, start, until, cursor: this.param('cursor'), limit },
+          changed,
+        );
       }
     }
     if (this.#run instanceof Tail) {
@@ -190,7 +219,7 @@ export default class MessagesPage extends TopicPage {
     if (!this.#downloading) {
       this.#downloading = true;
       this.requestUpdate();
-      this.#downloadError = await downloadRows(this.topic, rows).catch((error) => error);
+      this.#downloadError = await downloadRows(this.#source, rows).catch((error) => error);
       this.#downloading = false;
       this.requestUpdate();
     }
@@ -203,7 +232,7 @@ export default class MessagesPage extends TopicPage {
     const toggle = () =>
       follow
         ? this.setParams({ follow: running ? 'paused' : 1 }, true)
-        : this.setParams({ ...FIRST_PAGE, from: null, follow: 1 });
+        : this.setParams({ ...FIRST_PAGE, from: null, until: null, follow: 1 });
     return html`<button type="button" @click=${() => (follow ? this.setParams({ follow: null }) : this.reload())}>
         ${follow ? 'Stop' : 'Refresh'}
       </button>
@@ -218,7 +247,7 @@ export default class MessagesPage extends TopicPage {
    * @param {unknown} [links]
    */
   #list(rows, note, links) {
-    return html`${recordTable(rows, this.param('m'))}
+    return html`${recordTable(rows, this.param('m'), this.#source.layout)}
       <div class="row">
         <span class="grow muted list-note">${note}</span>
         <button type="button" aria-disabled=${this.#downloading} @click=${() => this.#download(rows)}>Download NDJSON</button>
@@ -228,6 +257,9 @@ export default class MessagesPage extends TopicPage {
   }
 
   #waiting() {
+    if (this.#heldBack > 0) {
+      return empty('No committed records yet', 'Records appear here when the open transaction ends.');
+    }
     const example = { method: 'POST', path: recordsPath(this.#source), json: { hello: 'world' } };
     return empty(
       'Waiting for the first record',
@@ -292,18 +324,19 @@ export default class MessagesPage extends TopicPage {
     } else if (!run) {
       return loaded(this.#page, (page) => page && this.#browse(page));
     } else if (run.rows.length > 0) {
-      const note = run instanceof Tail ? `The tail keeps the newest ${plural(this.limit, 'record')}.` : '';
+      const order = this.start.kind === 'latest' ? 'Newest first' : 'In offset order within each partition';
+      const note = run instanceof Tail ? `The tail keeps the newest ${plural(this.limit, 'record')}.` : order;
       return this.#list(run.rows, note);
     } else if (run instanceof Tail) {
       if (!run.isReady || run.errorPosition !== undefined) {
         return nothing;
       }
-      return this.filter
+      return run.isFiltered
         ? empty('Waiting for a matching record', 'To search the existing records, stop the tail.')
         : this.#waiting();
     }
     return run.isComplete
-      ? empty('No record matches the filter', 'Change the filter, the start or the partition.')
+      ? empty('No record matches', 'Change the text, the filter, the time range or the partition.')
       : nothing;
   }
 
@@ -313,7 +346,8 @@ export default class MessagesPage extends TopicPage {
     if (!position) {
       return nothing;
     }
-    const link = `${this.topicPath}/messages/${position.partition}/${position.offset}${queryString({ view: this.param('view') })}`;
+    const { isolation } = readParams(this);
+    const link = `${this.topicPath}/messages/${position.partition}/${position.offset}${queryString({ view: this.param('view'), ...readParams(this) })}`;
     return html`<section class="card record record-pane" aria-label="Selected record">
       <div class="card-head">
         <h2>Offset ${position.offset} <span class="muted">in partition ${position.partition}</span></h2>
@@ -324,7 +358,7 @@ export default class MessagesPage extends TopicPage {
         <a class="button" href=${link}>Permalink</a>
         ${
           this.may.value?.write && this.#record.value
-            ? html`<a class="button" href="${this.topicPath}/produce?like=${id}">Produce like this</a>`
+            ? html`<a class="button" href="${this.topicPath}/produce?like=${id}${isolation && `&isolation=${isolation}`}">Produce like this</a>`
             : nothing
         }
       </div>
@@ -337,19 +371,22 @@ export default class MessagesPage extends TopicPage {
     if (this.#run instanceof Search) {
       return ['Run this search:', this.#run.firstPath];
     } else if (this.#run) {
-      return ['Print new records as they arrive:', recordsPath(source) + queryString({ filter: this.filter })];
+      return ['Print new records as they arrive:', this.#run.path({})];
     }
     const { kind, value } = this.start ?? { kind: 'earliest', value: 0 };
     const isOffset = kind === 'offset' && source.partition !== null;
     const from = kind === 'time' ? { timestamp: value } : { offset: isOffset ? value : 'earliest' };
     const text = kind === 'time' || isOffset ? 'Export the records from this start:' : 'Export all records:';
-    return [text, recordsPath(source) + queryString({ ...from, follow: false })];
+    return [text, recordsPath(source) + queryString({ ...from, follow: false, isolation: source.isolation })];
   }
 
   #content() {
     const [explanation, target] = this.#equivalent();
     const invalid = this.#run?.errorPosition !== undefined;
     return html`${toolbar(this, invalid)} ${this.#run?.status()}
+      ${heldBackNotice(this, this.#heldBack, withQuery({ ...FIRST_PAGE, isolation: 'read_uncommitted' }))}
+      ${this.#columns.length > MAX_COLUMNS ? callout('warn', `The list shows only the first ${MAX_COLUMNS} columns.`) : nothing}
+      ${this.param('until') && this.until === undefined ? callout('warn', 'The end in the URL is not an ISO-8601 time, and has no effect.') : nothing}
       <div class="message-panes">
         <div class="stack message-list">${this.#results()}</div>
         ${this.#pane()}

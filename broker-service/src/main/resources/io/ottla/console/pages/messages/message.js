@@ -11,7 +11,7 @@ import { ifPermitted } from './access.js';
 import { recordDetail } from './detail.js';
 import { mapConcurrently } from './merge.js';
 import { parseRecordId, recordId } from './record.js';
-import { locate, readPage, readRecord, recordsPath } from './source.js';
+import { locate, readPage, readParams, readRecord, recordsPath, sourceOf } from './source.js';
 
 /**
  * @typedef {{partition: number, offset: number}} Position
@@ -25,14 +25,14 @@ const MAX_GROUPS = 50;
 /**
  * Returns the offsets of the nearest records before and after a position. Compaction may have removed those between.
  *
- * @param {string} topic
+ * @param {import('./source.js').Source} source
  * @param {Position} position
  * @param {AbortSignal} signal
  */
-function readNeighbors(topic, { partition, offset }, signal) {
+function readNeighbors(source, { partition, offset }, signal) {
   const nearest = async (/** @type {number} */ from, /** @type {boolean} */ backward) => {
-    const located = await locate({ topic, partition }, { kind: 'offset', value: from }, signal);
-    return (await readPage(topic, located, backward, 1, signal)).rows.at(0)?.offset;
+    const located = await locate({ ...source, partition }, { kind: 'offset', value: from }, signal);
+    return (await readPage(source, located, backward, 1, signal)).rows.at(0)?.offset;
   };
   return Promise.all([nearest(offset, true), nearest(offset + 1, false)]);
 }
@@ -65,8 +65,8 @@ async function readCommits(topic, partition, signal) {
 
 /** The permalink of one record. */
 export default class MessagePage extends TopicPage {
-  #record = this.#query((position, signal) => readRecord(this.topic, position, signal));
-  #neighbors = this.#query((position, signal) => readNeighbors(this.topic, position, signal));
+  #record = this.#query((position, signal) => readRecord(sourceOf(this), position, signal));
+  #neighbors = this.#query((position, signal) => readNeighbors(sourceOf(this), position, signal));
   #groups = this.#query((position, signal) => readCommits(this.topic, position.partition, signal));
 
   get #position() {
@@ -84,7 +84,7 @@ export default class MessagePage extends TopicPage {
 
   /** @param {Position} position */
   #links({ partition }) {
-    const view = queryString({ view: this.param('view') });
+    const view = queryString({ view: this.param('view'), ...readParams(this) });
     return ['Previous', 'Next'].map((text, i) => {
       const offset = this.#neighbors.value?.[i];
       return offset === undefined
@@ -118,6 +118,7 @@ export default class MessagePage extends TopicPage {
   /** @param {Position} position */
   #content(position) {
     const { partition, offset } = position;
+    const { isolation } = readParams(this);
     const target = `${recordsPath({ topic: this.topic, partition })}/${offset}`;
     return html`<div class="message-columns">
       <section class="card record" aria-label="Record">
@@ -137,8 +138,8 @@ export default class MessagePage extends TopicPage {
         )}
         ${card(
           'The same with curl',
-          html`<div><h3>The value, byte for byte</h3>${command(curl({ method: 'GET', path: target }))}</div>
-            <div><h3>The whole record</h3>${command(curl({ method: 'GET', path: `${target}?format=auto` }))}</div>`,
+          html`<div><h3>The value, byte for byte</h3>${command(curl({ method: 'GET', path: target + queryString({ isolation }) }))}</div>
+            <div><h3>The whole record</h3>${command(curl({ method: 'GET', path: target + queryString({ format: 'auto', isolation }) }))}</div>`,
         )}
       </div>
     </div>`;
@@ -146,11 +147,17 @@ export default class MessagePage extends TopicPage {
 
   /** @param {Position} position */
   #actions(position) {
-    const list = queryString({ p: position.partition, from: position.offset, m: recordId(position) });
+    const { isolation } = readParams(this);
+    const list = queryString({
+      p: position.partition,
+      from: position.offset,
+      m: recordId(position),
+      ...readParams(this),
+    });
     return html`<a class="button" href="${this.topicPath}/messages${list}">Show in the list</a>
       ${
         this.may.value?.write && this.#record.value
-          ? html`<a class="button primary" href="${this.topicPath}/produce?like=${recordId(position)}">Produce like this</a>`
+          ? html`<a class="button primary" href="${this.topicPath}/produce?like=${recordId(position)}${isolation && `&isolation=${isolation}`}">Produce like this</a>`
           : nothing
       }`;
   }

@@ -13,7 +13,7 @@ import { download } from './download.js';
 import { DraftError, draftOf, emptyDraft, keyOf, MAX_BODY_BYTES, MAX_COPIES, toRequest } from './draft.js';
 import { partitionOf } from './partitioner.js';
 import { parseRecordId } from './record.js';
-import { readRecord } from './source.js';
+import { readRecord, sourceOf } from './source.js';
 
 /**
  * @typedef {import('./draft.js').Draft} Draft
@@ -72,7 +72,7 @@ export default class ProducePage extends TopicPage {
     async (signal) => {
       const position = parseRecordId(this.param('like'));
       this.#idempotencyKey = newIdempotencyKey();
-      return position ? draftOf(await readRecord(this.topic, position, signal)) : emptyDraft();
+      return position ? draftOf(await readRecord(sourceOf(this), position, signal)) : emptyDraft();
     },
     { key: () => this.param('like') },
   );

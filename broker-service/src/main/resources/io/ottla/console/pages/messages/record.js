@@ -1,6 +1,9 @@
 // Records as the API returns them with format=binary and decode=true, and the bounded form in which lists keep them.
-import { decodeUtf8, fromBase64, sizeOf, toBase64 } from './bytes.js';
-import { isEmbeddable } from './json.js';
+import { decodeUtf8, fromBase64, sizeOf, textToBase64, toBase64 } from './bytes.js';
+import { decode } from './decoders.js';
+import { fieldOf } from './fields.js';
+import { isEmbeddable, tokenize } from './json.js';
+import { findMatch } from './match.js';
 
 /**
  * @typedef {object} BinaryRecord
@@ -22,24 +25,63 @@ import { isEmbeddable } from './json.js';
 /**
  * A record in a list. If `abridged` is true, it has only the start of its key and value, and no headers.
  *
- * @typedef {BinaryRecord & {size: number, headerCount: number, abridged: boolean}} Row
+ * @typedef {BinaryRecord & {size: number, headerCount: number, abridged: boolean} & Extracts} Row
+ */
+
+/**
+ * @typedef {object} Extracts
+ * @property {(string | null)[]} fields the start of each column's JSON, in base64
+ * @property {import('./match.js').Match} [match]
+ */
+
+/**
+ * How a list shows its records.
+ *
+ * @typedef {object} Layout
+ * @property {string} [keyAs] the name of a decoder
+ * @property {string} [valueAs]
+ * @property {string[]} [columns] the paths of fields of the value
+ * @property {string} [text] the text that a search or tail looks for
  */
 
 const MAX_ROW_BYTES = 4096;
+const MAX_PARSED_BYTES = 256 * 1024;
 const ABRIDGED_BYTES = 512;
+
+/**
+ * @param {BinaryRecord} record
+ * @param {string[]} columns
+ */
+function fieldsOf(record, columns) {
+  if (sizeOf(record.value_decoded ?? record.value) > MAX_PARSED_BYTES) {
+    return columns.map(() => textToBase64('(value too large)'));
+  }
+  const json = columns.length > 0 && decodeUtf8(fromBase64(record.value_decoded ?? record.value ?? ''));
+  const { tokens } = tokenize(json || '');
+  return columns.map((path) => {
+    const field = tokens && fieldOf(tokens, path);
+    return field ? textToBase64(field.slice(0, ABRIDGED_BYTES)) : null;
+  });
+}
 
 /**
  * Returns a row of at most a few KiB, however large the record is.
  *
- * @param {BinaryRecord} record
+ * @param {BinaryRecord} received
+ * @param {Layout} layout
  * @returns {Row}
  */
-export function toRow(record) {
+export function toRow(received, layout = {}) {
+  const record = decode(received, layout);
+  const extracts = {
+    fields: fieldsOf(record, layout.columns ?? []),
+    match: layout.text ? (findMatch(record, layout.text) ?? findMatch(received, layout.text)) : undefined,
+  };
   const headers = record.headers ?? [];
   const size = sizeOf(record.value);
   const fields = size + sizeOf(record.key) + sizeOf(record.key_decoded) + sizeOf(record.value_decoded);
   const total = headers.reduce((sum, one) => sum + 8 + one.key.length + sizeOf(one.value), fields);
-  const row = { ...record, size, headerCount: headers.length, abridged: total > MAX_ROW_BYTES };
+  const row = { ...record, ...extracts, size, headerCount: headers.length, abridged: total > MAX_ROW_BYTES };
   // A slice of a string would keep the whole string in memory.
   const start = (/** @type {string | null} */ base64) => base64 && toBase64(fromBase64(base64, ABRIDGED_BYTES));
   if (!row.abridged) {

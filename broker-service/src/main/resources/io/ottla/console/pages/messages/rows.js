@@ -1,6 +1,6 @@
 import { html, nothing } from 'lit';
 import { repeat } from 'lit/directives/repeat.js';
-import { bytes, localTime } from '../../core/format.js';
+import { bytes, localTime, visible } from '../../core/format.js';
 import { navigate, withQuery } from '../../core/router.js';
 import { oneLine, preview } from './content.js';
 import { recordId } from './record.js';
@@ -11,7 +11,18 @@ import { recordId } from './record.js';
 const cellsOfRows = new WeakMap();
 
 /** @param {Row} row */
-function cells(row) {
+function matchCell({ match }) {
+  const line = (/** @type {string} */ text) => visible(text).replaceAll('\n', '␊');
+  return match
+    ? html`<span class="preview"><span class="encoding">${match.place}</span> ${line(match.before)}<mark>${line(match.text)}</mark>${line(match.after)}</span>`
+    : html`<span class="absent">not located</span>`;
+}
+
+/**
+ * @param {Row} row
+ * @param {boolean} showsMatch
+ */
+function cells(row, showsMatch) {
   if (!cellsOfRows.has(row)) {
     const { text, offset } = localTime(row.timestamp);
     const time = html`<time title="${text} ${offset} (${row.timestamp})"><span class="date">${text.slice(0, -12)}</span>${text.slice(-12)}</time>`;
@@ -20,6 +31,8 @@ function cells(row) {
       html`<td class="partition num">${row.partition}</td>
         <td class="time">${row.timestamp < 0 ? '–' : time}</td>
         <td class="key">${oneLine(row.key_decoded ?? row.key, 'none')}</td>
+        ${showsMatch ? html`<td>${matchCell(row)}</td>` : nothing}
+        ${row.fields.map((field) => html`<td>${oneLine(field, 'none')}</td>`)}
         <td>${preview(row)}</td>
         <td class="size num">${row.value === null ? '–' : bytes(row.size)}</td>
         <td class="headers num">${row.headerCount}</td>`,
@@ -46,10 +59,11 @@ function openRow({ target }) {
  *
  * @param {Row[]} rows
  * @param {string} selected the id of the record in the detail pane
+ * @param {import('./record.js').Layout} layout
  */
-export function recordTable(rows, selected) {
+export function recordTable(rows, selected, { columns = [], text } = {}) {
   const widest = Math.max(...rows.map((row) => row.offset));
-  return html`<div class="table records ${widest >= 1e7 ? 'long-offsets' : ''}" role="region" aria-label="Records">
+  return html`<div class="table records ${widest >= 1e7 ? 'long-offsets' : ''} ${text || columns.length > 0 ? 'extended' : ''}" role="region" aria-label="Records">
     <table>
       <thead>
         <tr>
@@ -57,7 +71,9 @@ export function recordTable(rows, selected) {
           <th scope="col" class="partition num">Partition</th>
           <th scope="col" class="time">Time</th>
           <th scope="col" class="key">Key</th>
-          <th scope="col">Value</th>
+          ${text ? html`<th scope="col" class="match">Match</th>` : nothing}
+          ${columns.map((path) => html`<th scope="col" class="extract" title=${path}>${visible(path)}</th>`)}
+          <th scope="col" class="content">Value</th>
           <th scope="col" class="size num">Size</th>
           <th scope="col" class="headers num">Headers</th>
         </tr>
@@ -71,7 +87,7 @@ export function recordTable(rows, selected) {
               <a href=${withQuery({ m: recordId(row), all: null })} aria-label="Offset ${row.offset} of partition ${row.partition}"
                 aria-current=${recordId(row) === selected ? 'true' : nothing}>${row.offset}</a>
             </th>
-            ${cells(row)}
+            ${cells(row, Boolean(text))}
           </tr>`,
         )}
       </tbody>

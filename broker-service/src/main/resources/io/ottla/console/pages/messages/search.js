@@ -12,7 +12,8 @@ import { recordId, toRow } from './record.js';
  * @typedef {object} SearchRequest
  * @property {import('./source.js').Source} source
  * @property {string} filter
- * @property {import('./positions.js').Start} start
+ * @property {import('./positions.js').Start} start `latest` searches backward
+ * @property {number | undefined} until the end time
  * @property {string} cursor overrides `start` unless it is empty
  * @property {number} limit the number of matches on one page
  */
@@ -74,15 +75,23 @@ export class Search {
    * @param {Record<string, string | number>} more further parameters
    */
   #path(more) {
-    const { source, filter, start } = this.#request;
+    const { source, filter, start, until } = this.#request;
     const from =
       start.kind === 'time'
         ? { timestamp: start.value }
         : { offset: start.kind === 'offset' ? start.value : 'earliest' };
+    const order = start.kind === 'latest' ? 'newest' : '';
+    const selection = {
+      text: source.layout?.text,
+      q: filter,
+      order,
+      end_timestamp: until,
+      isolation: source.isolation,
+    };
     const position = this.#cursor ? { cursor: this.#cursor } : from;
     return (
       path`/ottla/v1/topics/${source.topic}/search` +
-      queryString({ q: filter, partition: source.partition, ...position, ...more })
+      queryString({ ...selection, partition: source.partition, ...position, ...more })
     );
   }
 
@@ -120,8 +129,10 @@ export class Search {
         const data = JSON.parse(text);
         if (type === 'failure') {
           throw new ApiError(Number(String(data.error_code).slice(0, 3)), data.message, data);
+        } else if (type === 'progress' && !data.order) {
+          throw new Error('The broker runs an earlier version, which does not support this search.');
         } else if (type === 'hit' && !known.has(recordId(data))) {
-          this.rows.push(toRow(data));
+          this.rows.push(toRow(data, this.#request.source.layout));
         } else if (type === 'progress' || type === 'done') {
           this.#scanned = scannedBefore + data.scanned;
           this.#total = scannedBefore + data.total;

@@ -23,10 +23,15 @@ export class TailWindow {
   /** @type {{at: number, received: number, shown: number}[]} */
   #samples = [];
   #size;
+  #layout;
 
-  /** @param {number} size the number of records to keep */
-  constructor(size) {
+  /**
+   * @param {number} size the number of records to keep
+   * @param {import('./record.js').Layout} [layout]
+   */
+  constructor(size, layout) {
     this.#size = size;
+    this.#layout = layout;
   }
 
   /** @param {import('../../core/sse.js').ServerEvent} event */
@@ -63,7 +68,7 @@ export class TailWindow {
   publish(now) {
     this.#trim();
     if (this.#unpublished.length > 0) {
-      const added = this.#unpublished.splice(0).map((data) => toRow(JSON.parse(data)));
+      const added = this.#unpublished.splice(0).map((data) => toRow(JSON.parse(data), this.#layout));
       this.rows = [...added.reverse(), ...this.rows].slice(0, this.#size);
     }
     const last = { at: now, received: this.received, shown: this.received - this.skipped };

@@ -61,11 +61,21 @@ export class Tail {
     this.#source = source;
     this.#limit = limit;
     this.#changed = changed;
-    this.#window = new TailWindow(limit);
+    this.#window = new TailWindow(limit, source.layout);
   }
 
   get rows() {
     return this.#window.rows;
+  }
+
+  get isFiltered() {
+    return Boolean(this.#filter || this.#source.layout?.text);
+  }
+
+  /** @param {Record<string, string>} more further parameters */
+  path(more) {
+    const { layout, isolation } = this.#source;
+    return recordsPath(this.#source) + queryString({ ...more, filter: this.#filter, text: layout?.text, isolation });
   }
 
   get errorPosition() {
@@ -146,9 +156,9 @@ export class Tail {
     const cursor = cursorOf(located);
     // Without a cursor, the tail starts at a later end, and earlier rows would hide the records in between.
     if (cursor) {
-      const { rows } = this.#filter
+      const { rows } = this.isFiltered
         ? { rows: [] }
-        : await readPage(this.#source.topic, located, true, this.#limit, signal);
+        : await readPage(this.#source, located, true, this.#limit, signal);
       signal.throwIfAborted();
       this.#window.rows = rows;
       // The event id of one partition has no partition number.
@@ -166,12 +176,12 @@ export class Tail {
     const timer = setInterval(publish, Math.max(MIN_REFRESH_MS, REFRESH_MS_PER_ROW * this.#limit));
     try {
       publish();
-      const target = recordsPath(this.#source) + queryString({ format: 'binary', decode: true, filter: this.#filter });
+      const target = this.path({ format: 'binary', decode: 'true' });
       for await (const events of serverEvents(
         target,
         signal,
         this.#window.lastId,
-        this.#filter ? requireFiltered : undefined,
+        this.isFiltered ? requireFiltered : undefined,
       )) {
         signal.throwIfAborted();
         events.forEach((event) => this.#handle(event));

@@ -52,3 +52,40 @@ export function deleteTopic(name, records, readers) {
     done: () => `Deleted the topic ${name}.`,
   });
 }
+
+/**
+ * @param {string} name
+ * @param {string} current the text of the topic's schema, or an empty string
+ */
+export function setSchema(name, current) {
+  return act({
+    title: `Set the JSON Schema of ${name}`,
+    submit: 'Set schema',
+    wide: true,
+    form: () =>
+      field(
+        'JSON Schema',
+        html`<textarea name="schema" class="mono" rows="12" required spellcheck="false" .value=${current}></textarea>`,
+        'It replaces any earlier schema. Brokers then reject every produced value that does not match. They do not check stored records.',
+      ),
+    call: (values) => ({
+      method: 'PUT',
+      path: path`/topics/${name}/schema`,
+      headers: { 'Content-Type': 'application/json' },
+      body: values.schema ?? '',
+    }),
+    fieldOf: () => 'schema',
+    done: ({ version }) => `The schema of ${name} is at version ${version}.`,
+  });
+}
+
+/** @param {string} name */
+export function removeSchema(name) {
+  return act({
+    title: `Remove the JSON Schema of ${name}`,
+    submit: 'Remove schema',
+    form: () => callout('warn', 'Brokers then accept values that do not match the schema.'),
+    call: () => ({ method: 'DELETE', path: path`/topics/${name}/schema` }),
+    done: () => `Removed the schema of ${name}.`,
+  });
+}

@@ -4,12 +4,14 @@ import { bytes, count } from '../../core/format.js';
 import { liveQuery } from '../../core/live-query.js';
 import { Query } from '../../core/query.js';
 import { withQuery } from '../../core/router.js';
-import { v3 } from '../../core/session.js';
+import { session, v3 } from '../../core/session.js';
 import { copyProgress } from '../../ui/copy-progress.js';
 import { applyPartitionEvent, brokersInService, partitionMap } from '../../ui/partition-map.js';
 import { PartitionTrace } from '../../ui/partition-trace.js';
 import { callout, empty, loaded } from '../../ui/parts.js';
 import { pageNumber, pager } from '../../ui/table.js';
+import { heldBack, heldBackNotice } from './held-back.js';
+import { cancelReassignment, deleteRecords, electLeaders, reassign } from './partition-actions.js';
 import { localBytes, REMOTE_SIZE, usesBucket } from './sizes.js';
 import { TopicPage } from './topic-page.js';
 
@@ -17,6 +19,7 @@ import { TopicPage } from './topic-page.js';
  * @typedef {object} Offsets
  * @property {number | null} log_start_offset
  * @property {number | null} high_watermark
+ * @property {number | null} [last_stable_offset]
  * @property {number | null} local_bytes
  * @property {number | null} [remote_bytes]
  * @property {number[]} elr
@@ -76,13 +79,19 @@ export default class TopicPartitionsPage extends TopicPage {
 
   /** @param {Row[]} rows the partitions on this page */
   #copies(rows) {
-    const moves = (this.#reassignments.value?.data ?? []).filter(
-      (one) => (one.bytes_total || one.stalled_reason) && rows.some((row) => row.partition === one.partition_id),
+    const moves = (this.#reassignments.value?.data ?? []).filter((one) =>
+      rows.some((row) => row.partition === one.partition_id),
     );
     const omitted = moves.length - MAX_COPIES_SHOWN;
+    const cancel = (/** @type {Reassignment} */ one) =>
+      session.me.may.alter_cluster
+        ? html`<button class="small" @click=${() => cancelReassignment(this.topic, one.partition_id)}>Cancel</button>`
+        : nothing;
     const shown = moves
       .slice(0, MAX_COPIES_SHOWN)
-      .map((one) => html`<div>Partition ${one.partition_id} is being reassigned.${copyProgress(one)}</div>`);
+      .map(
+        (one) => html`<div>Partition ${one.partition_id} is being reassigned. ${cancel(one)}${copyProgress(one)}</div>`,
+      );
     return moves.length === 0
       ? nothing
       : callout(
@@ -94,7 +103,7 @@ export default class TopicPartitionsPage extends TopicPage {
   /** @param {Row[]} all */
   #map(all) {
     const selected = this.param('p');
-    const matching = selected ? all.filter((row) => String(row.partition) === selected) : all;
+    const matching = this.#selected;
     const rows = matching.slice((pageNumber() - 1) * PAGE_SIZE, pageNumber() * PAGE_SIZE);
     const showAll = html`<a href=${withQuery({ p: null, page: null })}>Show all partitions</a>`;
     if (rows.length === 0) {
@@ -105,6 +114,13 @@ export default class TopicPartitionsPage extends TopicPage {
       { title: 'Log start', numeric: true, cell: (row) => count(row.log_start_offset) },
       { title: 'High watermark', numeric: true, cell: (row) => count(row.high_watermark) },
     ];
+    if (heldBack(rows) > 0) {
+      columns.splice(1, 0, {
+        title: 'Last stable offset',
+        numeric: true,
+        cell: (row) => count(row.last_stable_offset),
+      });
+    }
     if (rows.some(usesBucket)) {
       columns.push({ title: 'Local size', numeric: true, cell: (row) => bytes(row.local_bytes) }, REMOTE_SIZE);
     }
@@ -113,9 +129,9 @@ export default class TopicPartitionsPage extends TopicPage {
     }
     const name = (/** @type {Row} */ row) =>
       this.may.value?.read
-        ? html`<a href="${this.topicPath}/messages?p=${row.partition}" aria-label="Messages of partition ${row.partition}">${row.partition}</a>`
+        ? html`<a href="${this.topicPath}/messages?p=${row.partition}" aria-label="Records of partition ${row.partition}">${row.partition}</a>`
         : row.partition;
-    return html`${selected ? html`<p>${showAll}</p>` : nothing}${this.#copies(rows)}
+    return html`${selected ? html`<p>${showAll}</p>` : nothing}${heldBackNotice(this, heldBack(matching))}${this.#copies(rows)}
     ${partitionMap(
       rows.map((row) => this.#withReassignment(row)),
       this.#inService.value,
@@ -125,7 +141,34 @@ export default class TopicPartitionsPage extends TopicPage {
     ${pager(matching.length, PAGE_SIZE)}`;
   }
 
+  get #selected() {
+    return (this.#rows.value ?? []).filter((row) => ['', String(row.partition)].includes(this.param('p')));
+  }
+
+  #actions() {
+    const [topic, rows] = [this.topic, this.#selected];
+    const button = (
+      /** @type {unknown} */ allowed,
+      /** @type {string} */ text,
+      /** @type {() => Promise<unknown>} */ open,
+    ) =>
+      allowed && rows.length > 0
+        ? html`<button @click=${() => open().then(() => this.#rows.refresh())}>${text}</button>`
+        : nothing;
+    return [
+      button(session.me.may.alter_cluster, 'Reassign', () => reassign(topic, rows, this.#inService.value ?? [])),
+      button(session.me.may.alter_cluster, 'Elect leaders', () => electLeaders(topic, rows)),
+      button(this.may.value?.delete && !this.description.value?.is_internal, 'Delete records', () =>
+        deleteRecords(topic, rows),
+      ),
+    ];
+  }
+
   render() {
-    return this.frame('partitions', html`${loaded(this.#rows, (rows) => this.#map(rows))}${this.#trace.render()}`);
+    return this.frame(
+      'partitions',
+      html`${loaded(this.#rows, (rows) => this.#map(rows))}${this.#trace.render()}`,
+      this.#actions(),
+    );
   }
 }

@@ -9,8 +9,9 @@ import { card, copyButton, empty, facts, loaded, stats } from '../../ui/parts.js
 import { pageNumber, pager, table } from '../../ui/table.js';
 import { highlight } from '../messages/content.js';
 import { indent, tokenize } from '../messages/json.js';
-import { addPartitions, deleteTopic } from './actions.js';
+import { addPartitions, deleteTopic, removeSchema, setSchema } from './actions.js';
 import { createTopic } from './create.js';
+import { heldBack, heldBackNotice } from './held-back.js';
 import { ReaderSearch } from './readers.js';
 import { isOwn, loadSettings, readable, settingValue } from './settings.js';
 import { localBytes, usesBucket } from './sizes.js';
@@ -25,6 +26,7 @@ const READERS_PER_PAGE = 10;
  * @property {number[]} isr
  * @property {number | null} log_start_offset
  * @property {number | null} high_watermark
+ * @property {number | null} [last_stable_offset]
  * @property {number | null} [remote_bytes]
  * @property {{broker_id: number, bytes: number | null}[]} replicas
  */
@@ -126,8 +128,10 @@ export default class SummaryPage extends TopicPage {
     if (!topic || !may || topic.is_internal) {
       return nothing;
     }
+    const editSchema = () => setSchema(this.topic, this.#schema.value?.text ?? '').then(() => this.#schema.refresh());
     const mayClone = session.me.may.create_topic && may.describe_configs;
     return html`${may.alter ? html`<button @click=${() => this.#grow(topic)}>Add partitions</button>` : nothing}
+    ${may.alter_configs ? html`<button ?disabled=${this.#schema.value === undefined} @click=${editSchema}>Set schema</button>` : nothing}
     ${mayClone ? html`<button ?disabled=${!this.#settings.value} @click=${() => this.#clone(topic)}>Clone</button>` : nothing}
     ${may.delete ? html`<button @click=${() => this.#delete()}>Delete</button>` : nothing}`;
   }
@@ -154,8 +158,13 @@ export default class SummaryPage extends TopicPage {
     const lagging = partitions.filter((one) => one.isr.length < one.replicas.length).length;
     const stored = partitions.flatMap((one) => one.replicas.map((replica) => replica.bytes));
     const remote = partitions.filter(usesBucket).map((one) => one.remote_bytes ?? null);
+    const held = heldBack(partitions);
     return stats([
-      { label: 'Records', value: total(partitions.map(recordsIn), count), note: 'Readable offsets' },
+      {
+        label: 'Records',
+        value: total(partitions.map(recordsIn), count),
+        note: held > 0 ? `${count(held)} held back` : 'Readable offsets',
+      },
       {
         label: remote.length > 0 ? 'Local size' : 'Size',
         value: total(partitions.map(localBytes), bytes),
@@ -225,13 +234,20 @@ export default class SummaryPage extends TopicPage {
             ${copyButton(schema.text, 'schema')}
           </div>`,
     );
-    return card('JSON Schema', content);
+    const remove = () => removeSchema(this.topic).then(() => this.#schema.refresh());
+    const mayRemove = value && this.may.value?.alter_configs;
+    return card(
+      'JSON Schema',
+      content,
+      mayRemove ? html`<button class="small" @click=${remove}>Remove</button>` : nothing,
+    );
   }
 
   render() {
     return this.frame(
       'summary',
-      html`${loaded(this.#replicas, ({ partitions }) => this.#numbers(partitions))} ${trafficCharts({ topic: this.topic })}
+      html`${heldBackNotice(this, heldBack(this.#replicas.value?.partitions ?? []))}
+        ${loaded(this.#replicas, ({ partitions }) => this.#numbers(partitions))} ${trafficCharts({ topic: this.topic })}
         <div class="columns">${this.#readersCard()}${this.#settingsCard()}</div>
         ${this.#schemaCard()}`,
       this.#actions(),

@@ -17,7 +17,7 @@ import { createTopic } from './create.js';
 
 const TABS = [
   { view: 'summary', text: 'Summary' },
-  { view: 'messages', text: 'Messages', needs: 'read' },
+  { view: 'messages', text: 'Records', needs: 'read' },
   { view: 'partitions', text: 'Partitions' },
   { view: 'config', text: 'Settings', needs: 'describe_configs' },
   { view: 'produce', text: 'Produce', needs: 'write' },
