@@ -13,13 +13,14 @@ import org.junit.jupiter.params.provider.CsvSource;
 /** Every file that names the version agrees with {@code pom.xml}. {@link VersionIT} checks the packaged files. */
 class VersionTest {
   @Test
-  void theVersionIsARelease() {
-    assertThat(Release.VERSION).matches("\\d+\\.\\d+\\.\\d+");
+  void theVersionIsAReleaseOrASnapshot() {
+    assertThat(Release.VERSION).matches("\\d+\\.\\d+\\.\\d+(-SNAPSHOT)?");
   }
 
   @Test
   void theChangelogDescribesTheVersion() throws IOException {
-    assertThat(Files.readString(Script.ROOT.resolve("CHANGELOG.md"))).contains("\n## " + Release.VERSION + " - ");
+    assertThat(Files.readString(Script.ROOT.resolve("CHANGELOG.md")))
+        .contains(Release.VERSION.endsWith("-SNAPSHOT") ? "\n## Unreleased\n" : "\n## " + Release.VERSION + " - ");
   }
 
   @ParameterizedTest
@@ -30,8 +31,8 @@ class VersionTest {
       k8s/chart/Chart.yaml                       | ^version: (\\S+)
       k8s/chart/Chart.yaml                       | ^appVersion: (\\S+)
       k8s/chart/values.yaml                      | ^  tag: (\\S+)
-      k8s/e2e/run                                | \\bottla:(\\d+\\.[\\d.]+)
-      docs/guides/kubernetes.md                  | \\bottla:(\\d+\\.[\\d.]+)
+      k8s/e2e/run                                | \\bottla:(\\d+\\.[\\d.]+(?:-SNAPSHOT)?)
+      docs/guides/kubernetes.md                  | \\bottla:(\\d+\\.[\\d.]+(?:-SNAPSHOT)?)
       docs/guides/testing.md                     | <version>(\\S+)</version>
       """)
   void aDeploymentFileNamesTheProjectsVersion(String file, String pattern) throws IOException {
