@@ -151,6 +151,6 @@ export function toolbar(page, invalid) {
     ${choice('Partition', [['', 'All'], ...partitions.map(pair)], page.param('p'), (p) => page.setParams({ ...FIRST_PAGE, p }))}
     ${choice('Rows', [...new Set([...LIMITS, page.limit])].map(pair), String(page.limit), (limit) => page.setParams({ limit }))}
     ${choice('Isolation', ISOLATIONS, page.param('isolation'), (isolation) => page.setParams({ ...FIRST_PAGE, isolation }))}
-    ${displayControls(page)}
+    <div class="message-tools display">${displayControls(page)}</div>
   </div>`;
 }
