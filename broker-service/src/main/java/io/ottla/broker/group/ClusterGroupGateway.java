@@ -15,6 +15,8 @@ import io.ottla.common.wire.admin.CreateOffsetsTopicRequest;
 import java.util.Comparator;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
+import java.util.concurrent.Semaphore;
 import java.util.function.BooleanSupplier;
 import java.util.function.Function;
 
@@ -26,6 +28,10 @@ public final class ClusterGroupGateway implements GroupGateway {
   /** The total time for retries. It exceeds the time that a new leader needs to take over and load its groups. */
   private static final long RETRY_TIMEOUT_MS = 10_000;
   private static final long ATTEMPT_MS = 5_000;
+  /** Shorter than the time for which a consumer's next poll waits for the end of the previous one. */
+  private static final long END_POLL_ATTEMPT_MS = 1_000;
+  /** Bounds the threads that retry the end of a poll. Further polls stay open until they expire. */
+  private static final Semaphore END_POLL_RETRIES = new Semaphore(1_000);
 
   private final BrokerView view;
   private final CoordinatorRouter<GroupCalls> router;
@@ -142,8 +148,30 @@ public final class ClusterGroupGateway implements GroupGateway {
 
   @Override
   public <A> CompletableFuture<A> begin(GroupCall<A> call) {
-    Function<GroupCalls, CompletableFuture<A>> request =
-        coordinator -> coordinator.call(call, ATTEMPT_MS + call.waitMs());
+    if (call instanceof GroupCall.Deliver deliver && deliver.read().isEmpty()) {
+      return send(call, END_POLL_ATTEMPT_MS).exceptionallyCompose(failure -> retryEndOfPoll(call, failure));
+    }
+    return send(call, ATTEMPT_MS + call.waitMs());
+  }
+
+  /** An open poll blocks its consumer, so its end is retried even after the client has its response or is gone. */
+  private <A> CompletableFuture<A> retryEndOfPoll(GroupCall<A> call, Throwable failure) {
+    Throwable cause = failure instanceof CompletionException ? failure.getCause() : failure;
+    if ((cause instanceof OttlaException e && !RetryPolicy.isTransient(e.code())) || !END_POLL_RETRIES.tryAcquire()) {
+      return CompletableFuture.failedFuture(failure);
+    }
+    RetryPolicy policy = RetryPolicy.query(END_POLL_ATTEMPT_MS, ConsumerPoll.WORK_MS, RetryPolicy::isTransient);
+    return CompletableFuture.supplyAsync(() -> {
+      try {
+        return router.call(call.group(), policy, () -> {}, (to, _, timeoutMs, _) -> to.call(call, timeoutMs));
+      } finally {
+        END_POLL_RETRIES.release();
+      }
+    }, Thread::startVirtualThread);
+  }
+
+  private <A> CompletableFuture<A> send(GroupCall<A> call, long timeoutMs) {
+    Function<GroupCalls, CompletableFuture<A>> request = coordinator -> coordinator.call(call, timeoutMs);
     try {
       requireTopic(call);
       boolean isLocal = call instanceof GroupCall.Local || call instanceof GroupCall.StageKafkaOffsets

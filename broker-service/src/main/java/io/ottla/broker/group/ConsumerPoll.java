@@ -11,6 +11,7 @@ import io.ottla.broker.records.tail.TailFilter;
 import io.ottla.broker.runtime.Futures;
 import io.ottla.common.error.ErrorCode;
 import io.ottla.common.error.OttlaException;
+import io.ottla.common.error.Outcome;
 import io.ottla.common.id.TopicIdPartition;
 import io.ottla.common.memory.HeldMemory;
 import io.ottla.common.time.MonotonicClock;
@@ -43,7 +44,7 @@ public final class ConsumerPoll implements AutoCloseable {
   /** How long to wait for the consumer's earlier poll to end. That poll's client may have just disconnected. */
   private static final long EARLIER_POLL_MS = 4 * CHECK_MS;
   /** The time that a poll may take in addition to its timeout. */
-  private static final long WORK_MS = 30_000;
+  static final long WORK_MS = 30_000;
   /**
    * The size limit of the response header that reports a poll's offset resets, because proxies limit headers to about 4
    * KiB. Further resets wait for the next poll.
@@ -60,6 +61,7 @@ public final class ConsumerPoll implements AutoCloseable {
   private final PollCursor cursor;
   private final List<PositionReset> resets = new ArrayList<>();
   private List<GroupCall.Read> delivered = List.of();
+  /** Whether the poll may be open at the coordinator. */
   private boolean open;
   private boolean unconfirmed;
   private boolean checksReceipt;
@@ -161,6 +163,7 @@ public final class ConsumerPoll implements AutoCloseable {
         assign(poll.assignment());
         return;
       } catch (OttlaException e) {
+        open |= e.code().outcome() != Outcome.REFUSED;
         if (e.code() != ErrorCode.CONCURRENT_POLL || clock.millis() >= giveUpMs) {
           throw e;
         }
@@ -277,13 +280,14 @@ public final class ConsumerPoll implements AutoCloseable {
   }
 
   private Set<TopicIdPartition> end(List<GroupCall.Read> read) {
-    open = false;
     try {
       Set<TopicIdPartition> allowed = groups.call(new GroupCall.Deliver(request.group(), request.member(), id, read));
+      open = false;
       unconfirmed = !allowed.isEmpty();
       return allowed;
     } catch (OttlaException e) {
       if (e.code() == ErrorCode.CONCURRENT_POLL) {
+        open = false;
         return Set.of(); // a new coordinator does not know this poll, so the records will be read again
       }
       throw e;

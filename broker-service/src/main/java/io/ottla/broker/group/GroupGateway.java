@@ -20,7 +20,8 @@ public interface GroupGateway {
   /**
    * Sends a request to the coordinator asynchronously and without retries, so that the caller can also wait for other
    * events. The future fails with an {@link io.ottla.common.error.OttlaException}. {@link GroupCall.Local} and
-   * {@link GroupCall.ListGroups} go to the coordinators on this broker.
+   * {@link GroupCall.ListGroups} go to the coordinators on this broker. An empty {@link GroupCall.Deliver}, which ends
+   * a poll, is the only request that is retried.
    */
   <A> CompletableFuture<A> begin(GroupCall<A> call);
 

@@ -14,6 +14,7 @@ import io.ottla.broker.group.core.TopicPartition;
 import io.ottla.common.metadata.InternalTopic;
 import io.ottla.common.wire.admin.AdminRequest;
 import io.ottla.common.wire.admin.AdminResponse;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.TreeMap;
@@ -136,5 +137,16 @@ class ClusterGroupGatewayTest {
   void aRequestIsNotRetriedAfterItsClientHasDisconnected() {
     disconnects = true;
     assertThat(call(SEEK, UNKNOWN + " OK")).isEqualTo(UNKNOWN);
+  }
+
+  @Test
+  void theEndOfAPollIsRetriedAfterItsClientHasDisconnected() {
+    disconnects = true;
+    cluster.script(UNKNOWN + " NOT_COORDINATOR OK");
+
+    CompletableFuture<?> ended = gateway.begin(new GroupCall.Deliver("g", "m", 1, List.of()));
+
+    assertThat(ended).succeedsWithin(Duration.ofMinutes(1));
+    assertThat(cluster.attempts).isEqualTo(3);
   }
 }
