@@ -239,7 +239,8 @@ test('a read-only user sees no write control on any page, and the broker rejects
   const found = [];
   for (const path of [...paths, 'users?view=api-keys', 'users?view=quotas']) {
     await page.goto(`${brokerUrl()}/console/${path}${queries[path] ?? ''}`);
-    await page.waitForFunction(() => document.querySelector('h1') && !document.querySelector('.skeleton'));
+    const shown = page.waitForFunction(() => document.querySelector('h1') && !document.querySelector('.skeleton'));
+    await assert.doesNotReject(shown, path);
     await eventually(() => assert.equal(loading.size, 0, path));
     assert.doesNotMatch(await page.locator('h1').textContent(), /^Cannot|not found/, path);
     const controls = await page.locator('main :is(button, a.button, .tabs a):not([data-pause])').allInnerTexts();

@@ -84,7 +84,8 @@ export class DetailPage extends Page {
   }
 
   get #isMissing() {
-    return this.#queue.error instanceof ApiError && this.#queue.error.status === 404;
+    // Without a name, the request returns the list of all queues.
+    return this.address.name === '' || (this.#queue.error instanceof ApiError && this.#queue.error.status === 404);
   }
 
   /** Whether the user may seek, redrive, pause, resume and change single records. */
@@ -215,7 +216,7 @@ export class DetailPage extends Page {
     const name = visible(this.address.name);
     const queue = this.#queue.value;
     if (this.#isMissing) {
-      return html`${this.heading(name, { parent: [title, list] })}
+      return html`${this.heading(name || title, { parent: [title, list] })}
       ${empty(
         `This ${noun} does not exist`,
         'It may have been deleted, possibly together with its topic.',
