@@ -64,7 +64,7 @@ final class BucketRestore implements QueueTopics {
     StoredRegistry.check(console, client, null, checkpoint, wanted, options);
     state.previewUsers(checkpoint, options);
     Map<String, BucketTopic> unfinished = unfinished();
-    unfinished.values().forEach(topic -> console.print("would restore " + topic.summary()));
+    unfinished.values().forEach(topic -> console.print("would restore " + topic.summary(console)));
     new StoredGroups(checkpoint.path("groups")).reportLowered(unfinished, console::printErr);
     queues().forEach(this::reportLowered);
     console.print("would restore " + console.count(unfinished.size(), "topic")
@@ -189,7 +189,7 @@ final class BucketRestore implements QueueTopics {
         if (!Restore.isUsed(topic.entry(), queues)) {
           settings.resume(topic.entry(), topic);
         }
-        console.print("restored " + topic.summary());
+        console.print("restored " + topic.summary(console));
       }
     } catch (CommandFailure failure) {
       console.printErr("warning: the restore is incomplete, and retention and compaction stay disabled for its "

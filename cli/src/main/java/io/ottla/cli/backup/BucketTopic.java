@@ -1,6 +1,7 @@
 package io.ottla.cli.backup;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import io.ottla.cli.terminal.Console;
 import java.util.List;
 import java.util.OptionalLong;
 
@@ -62,15 +63,15 @@ record BucketTopic(JsonNode entry, List<JsonNode> partitions) implements Restore
   }
 
   /** Returns the topic's line in the command's output. */
-  String summary() {
+  String summary(Console console) {
     if (!isStored()) {
       return "topic " + name() + " without records";
     }
     long offsets =
         partitions.stream().mapToLong(one -> one.path("end_offset").asLong() - one.path("start_offset").asLong()).sum();
     long bytes = partitions.stream().mapToLong(one -> one.path("bytes").asLong()).sum();
-    return "topic " + name() + " with " + partitionCount() + " partitions, " + offsets + " offsets and " + bytes
-        + " bytes";
+    return "topic " + name() + " with " + console.count(partitionCount(), "partition") + ", "
+        + console.count(offsets, "offset") + " and " + bytes + " bytes";
   }
 
   /** Returns why partitions have fewer records than the checkpoint lists as uploaded. */

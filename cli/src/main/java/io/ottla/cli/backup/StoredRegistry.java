@@ -70,7 +70,7 @@ final class StoredRegistry {
         }
       }
     }
-    return new Saved(copy.subjects().isEmpty() ? "" : copy.summary(), complete);
+    return new Saved(copy.subjects().isEmpty() ? "" : copy.summary(console), complete);
   }
 
   /** Fails if the cluster cannot take the selected topics' schemas or validation settings. Changes nothing. */

@@ -222,7 +222,7 @@ public final class BrokersCommand extends CommandGroup {
       int left = state.path("replicas_left").asInt();
       JsonNode blocked = state.path("blocked").path(0);
       return "broker " + broker + ": " + Math.max(0, before - left) + " of " + Math.max(before, left)
-          + " replicas moved, " + state.path("replicas_moving").asInt() + " are moving"
+          + " replicas moved, " + state.path("replicas_moving").asInt() + console().wording(" moving", " are moving")
           + CopyProgress.of(List.of(state)).map(copy -> "; " + copy.text()).orElse("")
           + (blocked.isMissingNode() ? CopyProgress.stalledReason(state).map(reason -> "; " + reason).orElse("")
               : "; " + Partition.of(blocked) + " is blocked: "

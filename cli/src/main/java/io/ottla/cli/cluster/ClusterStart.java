@@ -133,10 +133,11 @@ public final class ClusterStart {
     return new LocalCluster(directory, spec);
   }
 
-  private static String shape(ClusterSpec spec) {
+  private String shape(ClusterSpec spec) {
     String ports = String.join(", ",
         spec.nodes().stream().map(node -> node.title() + " on " + node.internalPort()).toList());
-    return spec.controllers().size() + " controllers, " + spec.brokers().size() + " brokers (" + ports + ")";
+    return context.console().count(spec.controllers().size(), "controller") + ", "
+        + context.console().count(spec.brokers().size(), "broker") + " (" + ports + ")";
   }
 
   /** Builds the missing JVM ahead-of-time (AOT) caches that speed up the start of these nodes. */

@@ -36,7 +36,7 @@ final class BalanceCommand extends ClientCommand {
     }
     if (wait && !isFinished(plan)) {
       plan = new MoveWatch(console(), new Maintenance(client), server.timeout(), POLL_INTERVAL)
-          .until(() -> poll(client, path), this::isFinished, BalancePlan::progress);
+          .until(() -> poll(client, path), this::isFinished, state -> state.progress(console()));
       if (!json) {
         console().print("");
         plan.printTo(console());

@@ -48,14 +48,14 @@ record BalancePlan(JsonNode json) {
     return json.path("total_moves").asInt();
   }
 
-  String progress() {
+  String progress(Console console) {
     String obstacle = json.path("obstacles").path(0).path("message").asText();
-    return obstacle.isEmpty() ? counts() : counts() + "; " + obstacle;
+    return obstacle.isEmpty() ? counts(console) : counts(console) + "; " + obstacle;
   }
 
-  private String counts() {
-    return totalMoves() + " moves planned (" + ByteSizes.format(json.path("total_bytes").asLong()) + "), "
-        + json.path("moves_in_progress").asInt() + " in progress";
+  private String counts(Console console) {
+    return console.count(totalMoves(), "move") + " planned (" + ByteSizes.format(json.path("total_bytes").asLong())
+        + "), " + json.path("moves_in_progress").asInt() + " in progress";
   }
 
   void printTo(Console console) {
@@ -78,7 +78,7 @@ record BalancePlan(JsonNode json) {
     brokers.printTo(console);
     console.print("");
     json.path("obstacles").forEach(obstacle -> console.print(obstacle.path("message").asText()));
-    console.print((isBalanced() ? "the replicas are balanced" : counts()) + "; " + nextStep());
+    console.print((isBalanced() ? "the replicas are balanced" : counts(console)) + "; " + nextStep());
   }
 
   private String nextStep() {

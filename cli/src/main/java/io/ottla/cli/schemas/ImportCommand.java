@@ -76,8 +76,8 @@ final class ImportCommand extends ClientCommand {
       problems.forEach(summary.putArray("problems")::add);
       console().print(Json.compact(summary));
     } else {
-      console().print((dryRun ? "would import " : "imported ") + result.imported() + " of " + source.summary() + "; "
-          + result.deleted() + " soft deletions, " + result.configs() + " config changes");
+      console().print((dryRun ? "would import " : "imported ") + result.imported() + " of " + source.summary(console())
+          + "; " + result.deleted() + " soft deletions, " + result.configs() + " config changes");
     }
     return problems.isEmpty() ? ExitCode.OK : ExitCode.PARTLY_DONE;
   }

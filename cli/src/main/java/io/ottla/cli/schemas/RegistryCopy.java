@@ -5,6 +5,7 @@ import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.ottla.cli.schemas.SchemaVersion.VersionKey;
 import io.ottla.cli.terminal.CommandFailure;
+import io.ottla.cli.terminal.Console;
 import io.ottla.cli.terminal.ExitCode;
 import io.ottla.cli.terminal.Json;
 import java.util.ArrayDeque;
@@ -136,7 +137,7 @@ public record RegistryCopy(long nextId, Settings global, SortedMap<String, Subje
     return new RegistryCopy(nextId, Settings.none(), selected, Set.of());
   }
 
-  public String summary() {
-    return versions().count() + " schema versions in " + subjects.size() + " subjects";
+  public String summary(Console console) {
+    return console.count(versions().count(), "schema version") + " in " + console.count(subjects.size(), "subject");
   }
 }
