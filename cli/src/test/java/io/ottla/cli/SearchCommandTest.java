@@ -74,4 +74,20 @@ class SearchCommandTest {
     assertThat(outcome.out()).isEmpty();
     assertThat(outcome.err()).contains("upgrade the brokers");
   }
+
+  @Test
+  void theOffsetsThatAnOpenTransactionHoldsBackAreReported() {
+    respond("", done("end", 7, ""));
+    SERVER.answer("/ottla/v1/topics/t/replicas", """
+        {"partitions":[{"partition":0,"high_watermark":10,"last_stable_offset":7},
+          {"partition":1,"high_watermark":4,"last_stable_offset":4},
+          {"partition":2,"high_watermark":4,"last_stable_offset":null},
+          {"partition":3,"high_watermark":null,"last_stable_offset":null}]}""");
+
+    assertThat(search("5")).isEqualTo(new Cli.Outcome(0, "", """
+        t-0: an open transaction holds back offsets 7 to 9
+        `ottla transactions list` shows the open transactions
+        0 matches
+        """));
+  }
 }

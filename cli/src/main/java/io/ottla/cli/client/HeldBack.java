@@ -26,6 +26,12 @@ public record HeldBack(String topic, int partition, long from, long to) {
         lag.path("high_watermark").asLong());
   }
 
+  /** Reads a partition of {@link Topics#replicas}, which has no offsets if its leader did not respond. */
+  public static Optional<HeldBack> ofReplicas(String topic, JsonNode partition) {
+    long end = partition.path("high_watermark").asLong();
+    return of(topic, partition.path("partition").asInt(), partition.path("last_stable_offset").asLong(end), end);
+  }
+
   private static Optional<HeldBack> of(String topic, int partition, long from, long to) {
     return from < to ? Optional.of(new HeldBack(topic, partition, from, to)) : Optional.empty();
   }

@@ -114,6 +114,12 @@ public final class Topics {
         reply.headers().firstValueAsLong("High-Watermark").orElse(end));
   }
 
+  /** Returns the offsets and replicas of all partitions, with one request. */
+  public JsonNode replicas(String name) {
+    String path = "/ottla/v1/topics/" + ClusterClient.segment(name) + "/replicas";
+    return ClusterClient.checked(client.read(path, "*/*")).json().path("partitions");
+  }
+
   /**
    * Returns the offset of the first record at or after the given time, or the end offset if there is no such record.
    * The time is the text that the user typed; the broker parses it.

@@ -39,7 +39,8 @@ public final class ConsumeCommand extends ClientCommand {
   @Option(names = "--from-beginning", description = "Start at the first record instead of at the end.")
   private boolean fromBeginning;
   @Option(names = "--from-time", paramLabel = "TIME", converter = Times.class,
-      description = "Start at each partition's first record at or after this time, " + Times.SYNTAX + ".")
+      description = "Start at each partition's first record at or after this time, " + Times.SYNTAX
+          + ". A partition without such a record starts at its end.")
   private @Nullable Long fromTime;
   @Option(names = "--follow", description = "Keep waiting for new records.")
   private boolean follow;

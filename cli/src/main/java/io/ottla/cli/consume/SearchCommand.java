@@ -1,6 +1,7 @@
 package io.ottla.cli.consume;
 
 import io.ottla.cli.client.ClusterClient;
+import io.ottla.cli.client.HeldBack;
 import io.ottla.cli.client.Topics;
 import io.ottla.cli.command.ArgumentText;
 import io.ottla.cli.command.ClientCommand;
@@ -66,8 +67,20 @@ public final class SearchCommand extends ClientCommand {
     if (max == 0)
       return ExitCode.OK;
     ClusterClient client = client();
-    boolean decodes = new Topics(client).consumeSource(topic).typed().any() && !raw;
+    Topics topics = new Topics(client);
+    boolean decodes = topics.consumeSource(topic).typed().any() && !raw;
+    if (!isolation.isUncommitted())
+      HeldBack.report(console(), heldBack(topics));
     return new SearchRun(console(), client, path, decodes ? ReadFormat.AUTO : ReadFormat.BINARY, max, values).run();
+  }
+
+  private List<HeldBack> heldBack(Topics topics) {
+    try {
+      return topics.replicas(topic).valueStream().flatMap(one -> HeldBack.ofReplicas(topic, one).stream())
+          .filter(one -> partitions.isEmpty() || partitions.contains(one.partition())).toList();
+    } catch (CommandFailure _) {
+      return List.of(); // the search can succeed without this notice, and reports its own failures
+    }
   }
 
   private static String parameter(String name, @Nullable Object value) {
