@@ -33,6 +33,10 @@ test("a Kafka client connects to the overview's address, and its open transactio
   await checkAppearance(page, 'topic-held-back');
   await link(page.locator('.tabs'), 'Partitions').click();
   await page.getByText('Last stable offset').waitFor();
+  await button(page, 'Delete records').click();
+  await page.getByText('This keeps the 2 offsets that an open transaction holds back.').waitFor();
+  await checkAppearance(page, 'delete-records-held-back');
+  await page.keyboard.press('Escape');
   await link(page, 'Records').click();
   await page.getByText('No committed records yet').waitFor();
   await checkAppearance(page, 'records-held-back');

@@ -5,6 +5,7 @@ import { count, plural } from '../../core/format.js';
 import { v3 } from '../../core/session.js';
 import { act } from '../../ui/action.js';
 import { callout, field } from '../../ui/parts.js';
+import { heldBack } from './held-back.js';
 
 /** @typedef {import('./partitions.js').Row} Row */
 
@@ -63,8 +64,10 @@ export function deleteRecords(topic, all) {
     form: (values) => {
       const row = chosen(rows, values);
       const which = row && values.offset ? `the records before offset ${values.offset}` : 'the current records';
+      const kept = row && values.offset ? 0 : heldBack(row ? [row] : rows);
       return html`${partitionChoice(rows, true)} ${row ? offset(row) : nothing}
       ${omitted.length > 0 ? callout('warn', `These partitions are unavailable and keep their records: ${omitted.join(', ')}.`) : nothing}
+      ${kept > 0 ? callout('warn', `This keeps the ${plural(kept, 'offset')} that an open transaction holds back.`) : nothing}
       ${callout('bad', `This permanently deletes ${which} of ${row ? `partition ${row.partition}` : 'the topic'}, even if no consumer has read them.`)}`;
     },
     call: (values) =>
