@@ -256,7 +256,10 @@ class TieredReadIT {
     reads.add(() -> "queue " + receive(broker, 1_000));
     List<CompletableFuture<String>> responses =
         reads.stream().map(read -> CompletableFuture.supplyAsync(read, THREADS)).toList();
-    softly.assertThat(get(broker, SEARCH, LINES)).contains("\"unavailable\":[0]").doesNotContain("\"hit\"");
+    for (String search : List.of(SEARCH, SEARCH + "&order=newest")) {
+      softly.assertThat(get(broker, search, LINES)).as(search).contains("\"unavailable\":[0]")
+          .doesNotContain("\"hit\"");
+    }
     responses.forEach(response -> softly.assertThat(response.join()).contains(" 503 ", "50302", "tiered storage"));
   }
 
@@ -268,6 +271,7 @@ class TieredReadIT {
     softly.assertThat(offsets(get(broker, "/topics/old/records" + TO_THE_END + "&filter=value%3E47", LINES)))
         .containsExactly(48L, 49L);
     softly.assertThat(offsets(get(broker, SEARCH + "&q=value%3E47", LINES))).containsExactly(48L, 49L);
+    softly.assertThat(offsets(get(broker, SEARCH + "&order=newest", LINES))).isEqualTo(ALL.reversed());
 
     String message = receive(broker, 20_000);
     softly.assertThat(message).contains("\"offset\":0,", "\"delivery_count\":1");

@@ -1,0 +1,95 @@
+// Each operation on a topic works with only the permission that the manual names for it.
+import assert from 'node:assert/strict';
+import { writeFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { test } from 'node:test';
+import { openConsole } from '../../kit/browser.js';
+import {
+  api,
+  brokerUrl,
+  createTopic,
+  dataDir,
+  eventually,
+  ottla,
+  PASSWORD,
+  uniqueName,
+  v3,
+} from '../../kit/cluster.js';
+import { produce } from '../../kit/messages.js';
+
+const COPY_RATE = '/broker-configs/replica.recovery.max.bytes.per.second';
+const button = (scope, name) => scope.getByRole('button', { name, exact: true });
+const firstPartition = async (topic) => (await api('GET', `/ottla/v1/topics/${topic}/replicas`)).partitions[0];
+
+async function submit(page, name) {
+  await button(page.getByRole('dialog'), name).click();
+  await page.getByRole('dialog').waitFor({ state: 'detached' });
+}
+
+/** Creates a user. Each permission consists of an operation, a resource type and a resource name. */
+async function userWith(t, ...permissions) {
+  const user = uniqueName('operator');
+  await v3('POST', '/users', { user_name: user, password: PASSWORD });
+  t.after(() => v3('DELETE', `/users/${user}`));
+  const allow = { pattern_type: 'LITERAL', principal: `User:${user}`, host: '*', permission: 'ALLOW' };
+  for (const [operation, resource_type, resource_name] of permissions) {
+    await v3('POST', '/acls', { ...allow, operation, resource_type, resource_name });
+  }
+  return user;
+}
+
+test('DELETE on a topic allows deleting its records, but no reassignment', async (t) => {
+  const topic = await createTopic(t, 'trimmed');
+  await produce(topic, [{ value: 'old' }]);
+  const user = await userWith(t, ['DELETE', 'TOPIC', topic]);
+  const page = await openConsole(t, `topics/${topic}/partitions`, { user });
+  await button(page, 'Delete records').click();
+  await page.getByLabel('to confirm').fill(topic);
+  await submit(page, 'Delete records');
+  await eventually(async () => assert.equal((await firstPartition(topic)).log_start_offset, 1));
+  assert.equal(await button(page, 'Reassign').count(), 0);
+});
+
+test('ALTER_CONFIGS on a topic allows setting its schema', async (t) => {
+  const topic = await createTopic(t, 'typed');
+  const user = await userWith(t, ['DESCRIBE', 'TOPIC', topic], ['ALTER_CONFIGS', 'TOPIC', topic]);
+  const page = await openConsole(t, `topics/${topic}`, { user });
+  await button(page, 'Set schema').click();
+  await page.locator('[name=schema]').fill('{"type":"array"}');
+  await submit(page, 'Set schema');
+  assert.equal((await api('GET', `/topics/${topic}/schema`)).type, 'array');
+});
+
+test('ALTER on the cluster allows starting and cancelling a reassignment', async (t) => {
+  const topic = await createTopic(t, 'moved', 1, {
+    partitions_count: undefined,
+    replicas_assignments: { 0: [101, 102] },
+  });
+  await produce(topic, [{ value: 'to be copied' }]);
+  await v3('PUT', COPY_RATE, { value: '0' });
+  t.after(() => v3('DELETE', COPY_RATE));
+  const replicas = async () => (await firstPartition(topic)).replicas.map((one) => one.broker_id);
+  const user = await userWith(t, ['DESCRIBE', 'TOPIC', topic], ['ALTER', 'CLUSTER', 'kafka-cluster']);
+  const page = await openConsole(t, `topics/${topic}/partitions`, { user });
+  await button(page, 'Reassign').click();
+  await page.locator('[name=replicas]').fill('101, 103');
+  await submit(page, 'Reassign');
+  await eventually(async () => assert.deepEqual((await firstPartition(topic)).adding, [103]));
+
+  await button(page, 'Cancel').click();
+  await submit(page, 'Keep the old replicas');
+  await eventually(async () => assert.deepEqual(await replicas(), [101, 102]));
+});
+
+test('`ottla search` needs READ on the topic', async (t) => {
+  const [readable, other] = [await createTopic(t, 'readable'), await createTopic(t, 'other')];
+  await produce(readable, [{ value: 'failed once' }, { value: 'paid' }, { value: 'FAILED again' }]);
+  const user = await userWith(t, ['READ', 'TOPIC', readable], ['WRITE', 'TOPIC', other]);
+  const passwordFile = join(dataDir, 'operator.password');
+  writeFileSync(passwordFile, PASSWORD);
+  const connection = ['--server', brokerUrl(), '--user', user, '--password-file', passwordFile];
+  const search = (topic) => ottla('search', topic, 'failed', '--values', ...connection);
+
+  assert.match(await search(readable), /^"?FAILED again"?\n"?failed once"?\n$/);
+  await assert.rejects(search(other), { code: 5 });
+});
