@@ -3,6 +3,7 @@ package io.ottla.cli;
 import static com.github.tomakehurst.wiremock.client.WireMock.aResponse;
 import static com.github.tomakehurst.wiremock.client.WireMock.any;
 import static com.github.tomakehurst.wiremock.client.WireMock.anyUrl;
+import static com.github.tomakehurst.wiremock.client.WireMock.delete;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.github.tomakehurst.wiremock.http.Fault;
@@ -78,5 +79,13 @@ class ClientOptionsTest {
 
     assertThat(SERVER.run(new Cli(home), "features").out()).contains("no answer");
     assertThat(SERVER.run(new Cli(home).onTerminal(), "features").out()).contains("no response");
+  }
+
+  @Test
+  void aSuggestedCommandQuotesItsArgumentForTheShell() {
+    SERVER.stubFor(delete(anyUrl()).willReturn(aResponse().withStatus(409)));
+
+    assertThat(SERVER.run(new Cli(home), "groups", "delete", "a $(b)'s", "--yes").err())
+        .contains("`ottla groups describe 'a $(b)'\\''s'`");
   }
 }

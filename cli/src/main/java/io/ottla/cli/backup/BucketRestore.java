@@ -9,6 +9,7 @@ import io.ottla.cli.client.Topics.Summary;
 import io.ottla.cli.terminal.CommandFailure;
 import io.ottla.cli.terminal.Console;
 import io.ottla.cli.terminal.ExitCode;
+import io.ottla.cli.terminal.Shell;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -48,7 +49,7 @@ final class BucketRestore implements QueueTopics {
     this.client = client;
     this.checkpoint = checkpoint;
     this.options = options;
-    this.arguments = url + " --cluster-id " + checkpoint.path("cluster_id").asText();
+    this.arguments = Shell.quoted(url) + " --cluster-id " + checkpoint.path("cluster_id").asText();
     this.state = new ClusterState(console, client, credentials);
     this.settings = new TopicRestore(console, client, checkpoint, options, RestoredSettings::fromBucket);
     this.bucket = new BucketTopics(client, checkpoint, settings);

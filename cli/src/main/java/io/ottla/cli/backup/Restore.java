@@ -9,6 +9,7 @@ import io.ottla.cli.client.Topics.Summary;
 import io.ottla.cli.terminal.CommandFailure;
 import io.ottla.cli.terminal.Console;
 import io.ottla.cli.terminal.ExitCode;
+import io.ottla.cli.terminal.Shell;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.file.Path;
@@ -82,7 +83,7 @@ public final class Restore {
     state.restoreBeforeTopics(cluster, registry, options, existing);
     TopicRestore topicRestore =
         new TopicRestore(console, client, cluster, options, (_, _) -> RestoredSettings.WHILE_LOADING);
-    PausedTopics paused = new PausedTopics(console, topicRestore, path.toString(), cluster, queues);
+    PausedTopics paused = new PausedTopics(console, topicRestore, Shell.quoted(path.toString()), cluster, queues);
     List<String> waiting = new ArrayList<>();
     try {
       for (JsonNode topic : wanted) {
@@ -125,7 +126,7 @@ public final class Restore {
     int exitCode = new QueueRestore(console, client,
         new TopicMatcher(client, queueTopics(directory, cluster, queues, Map.of()), Set.of(), topicRestore::isPaused),
         options.adoptBlocked())
-        .restore(queues, new PausedTopics(console, topicRestore, path.toString(), cluster, queues));
+        .restore(queues, new PausedTopics(console, topicRestore, Shell.quoted(path.toString()), cluster, queues));
     return groupConfigs ? exitCode : ExitCode.PARTLY_DONE;
   }
 

@@ -7,6 +7,7 @@ import io.ottla.cli.client.Maintenance.Partition;
 import io.ottla.cli.terminal.CommandFailure;
 import io.ottla.cli.terminal.ExitCode;
 import io.ottla.cli.terminal.Json;
+import io.ottla.cli.terminal.Shell;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -96,7 +97,7 @@ public final class Groups {
   private static void checked(Reply reply, String group) {
     if (reply.status() == 409) {
       throw new CommandFailure(ExitCode.CONFLICT, "group " + group + " has active members; nothing was changed",
-          "stop the members first; `ottla groups describe " + group + "` lists them");
+          "stop the members first; `ottla groups describe " + Shell.quoted(group) + "` lists them");
     }
     if (reply.status() == 404 && reply.errorCode() == NOT_FOUND_CODE) {
       throw notFound(group);

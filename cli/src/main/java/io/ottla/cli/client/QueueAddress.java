@@ -4,6 +4,7 @@ import com.fasterxml.jackson.databind.JsonNode;
 import io.ottla.cli.client.QueueClient.Kind;
 import io.ottla.cli.terminal.CommandFailure;
 import io.ottla.cli.terminal.ExitCode;
+import io.ottla.cli.terminal.Shell;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -40,8 +41,7 @@ public record QueueAddress(Kind kind, String name, @Nullable String topic) {
 
   /** Returns the command that applies a subcommand to the queue or subscription, quoted for a shell. */
   public String command(String subcommand) {
-    return "ottla " + kind.plural() + " " + subcommand + " "
-        + (name.matches("[\\w.-]+") ? name : "'" + printable(name).replace("'", "'\\''") + "'")
+    return "ottla " + kind.plural() + " " + subcommand + " " + Shell.quoted(printable(name))
         + (topic == null ? "" : " --topic " + topic);
   }
 

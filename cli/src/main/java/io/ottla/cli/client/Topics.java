@@ -6,6 +6,7 @@ import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.ottla.cli.terminal.CommandFailure;
 import io.ottla.cli.terminal.ExitCode;
 import io.ottla.cli.terminal.Json;
+import io.ottla.cli.terminal.Shell;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -161,7 +162,8 @@ public final class Topics {
 
   private CommandFailure notFound(String name) {
     return new CommandFailure(ExitCode.NOT_FOUND, "topic " + name + " does not exist",
-        "`ottla topics list` shows the existing topics, `ottla topics create " + name + "` creates this topic");
+        "`ottla topics list` shows the existing topics, `ottla topics create " + Shell.quoted(name)
+            + "` creates this topic");
   }
 
   private String topicsPath() {

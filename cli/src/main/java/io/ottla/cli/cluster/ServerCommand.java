@@ -7,6 +7,7 @@ import io.ottla.cli.local.NodeCommandLine;
 import io.ottla.cli.local.SettingsFile;
 import io.ottla.cli.terminal.CommandFailure;
 import io.ottla.cli.terminal.ExitCode;
+import io.ottla.cli.terminal.Shell;
 import java.nio.file.Path;
 import java.util.concurrent.Callable;
 import java.util.stream.Collectors;
@@ -47,13 +48,9 @@ public final class ServerCommand extends BaseCommand implements Callable<Integer
     App app = settings.app(context().environment());
     String command = new NodeCommandLine(context().java(), context().environment())
         .ofServer(app, new Distribution(context().installation(), context().java()).installed(app), settings).stream()
-        .map(ServerCommand::quoted).collect(Collectors.joining(" "));
+        .map(Shell::quoted).collect(Collectors.joining(" "));
     // Nodes classify operating system errors by their message text, so the locale must produce English messages.
     console().print((dryRun ? "" : "exec ") + "env LC_ALL=C.UTF-8 " + command + "\n");
     return ExitCode.OK;
-  }
-
-  private static String quoted(String word) {
-    return word.matches("[\\w./:=+@,-]+") ? word : "'" + word.replace("'", "'\\''") + "'";
   }
 }

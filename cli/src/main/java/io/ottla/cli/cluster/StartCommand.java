@@ -7,6 +7,7 @@ import io.ottla.cli.local.LocalCluster;
 import io.ottla.cli.local.NodeSpec;
 import io.ottla.cli.terminal.Console;
 import io.ottla.cli.terminal.ExitCode;
+import io.ottla.cli.terminal.Shell;
 import java.net.URI;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -113,7 +114,7 @@ public abstract class StartCommand extends BaseCommand implements Callable<Integ
   private static String dataDirectory(LocalCluster cluster) {
     boolean standard = cluster.directory().root().getParent() != null
         && cluster.directory().root().getParent().endsWith(".ottla");
-    return standard ? "" : " --data-dir " + cluster.directory().root();
+    return standard ? "" : " --data-dir " + Shell.quoted(cluster.directory().root().toString());
   }
 
   @Command(name = "up", description = "Start a local cluster and wait until it accepts produce requests.",

@@ -7,6 +7,7 @@ import io.ottla.cli.command.Durations;
 import io.ottla.cli.command.QueueTopicOption;
 import io.ottla.cli.terminal.CommandFailure;
 import io.ottla.cli.terminal.ExitCode;
+import io.ottla.cli.terminal.Shell;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -70,7 +71,7 @@ public final class WorkCommand extends ClientCommand {
     // Without the separator, an option of the command could be taken for an option of the worker.
     if (!arguments.subList(0, arguments.size() - command.size()).contains("--")) {
       throw new CommandFailure(ExitCode.USAGE, "the command must follow --",
-          "for example: ottla work " + queue + " -- ./job.sh");
+          "for example: ottla work " + Shell.quoted(queue) + " -- ./job.sh");
     }
     if (concurrency < 1 || concurrency > MAX_CONCURRENCY)
       throw new CommandFailure(ExitCode.USAGE, "--concurrency must be from 1 to " + MAX_CONCURRENCY);
