@@ -26,14 +26,17 @@ async function submit(page, name) {
   await page.getByRole('dialog').waitFor({ state: 'detached' });
 }
 
-/** Creates a user. Each permission consists of an operation, a resource type and a resource name. */
+function allow(user, [operation, resource_type, resource_name]) {
+  const entry = { pattern_type: 'LITERAL', principal: `User:${user}`, host: '*', permission: 'ALLOW' };
+  return v3('POST', '/acls', { ...entry, operation, resource_type, resource_name });
+}
+
 async function userWith(t, ...permissions) {
   const user = uniqueName('operator');
   await v3('POST', '/users', { user_name: user, password: PASSWORD });
   t.after(() => v3('DELETE', `/users/${user}`));
-  const allow = { pattern_type: 'LITERAL', principal: `User:${user}`, host: '*', permission: 'ALLOW' };
-  for (const [operation, resource_type, resource_name] of permissions) {
-    await v3('POST', '/acls', { ...allow, operation, resource_type, resource_name });
+  for (const permission of permissions) {
+    await allow(user, permission);
   }
   return user;
 }
@@ -69,7 +72,9 @@ test('ALTER on the cluster allows starting and cancelling a reassignment', async
   await v3('PUT', COPY_RATE, { value: '0' });
   t.after(() => v3('DELETE', COPY_RATE));
   const replicas = async () => (await firstPartition(topic)).replicas.map((one) => one.broker_id);
-  const user = await userWith(t, ['DESCRIBE', 'TOPIC', topic], ['ALTER', 'CLUSTER', 'kafka-cluster']);
+  const alterCluster = ['ALTER', 'CLUSTER', 'kafka-cluster'];
+  await allow('admin', alterCluster); // The only user with this ACL could not be deleted after the test.
+  const user = await userWith(t, ['DESCRIBE', 'TOPIC', topic], alterCluster);
   const page = await openConsole(t, `topics/${topic}/partitions`, { user });
   await button(page, 'Reassign').click();
   await page.locator('[name=replicas]').fill('101, 103');
