@@ -10,6 +10,7 @@ import io.ottla.broker.registry.format.InvalidPayloadException;
 import io.ottla.broker.registry.format.JsonMapping;
 import io.ottla.broker.registry.format.ParsedSchema;
 import io.ottla.seeds.SeedRange;
+import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.util.Arrays;
@@ -21,6 +22,7 @@ import org.apache.avro.SchemaCompatibility;
 import org.apache.avro.generic.GenericData;
 import org.apache.avro.generic.GenericDatumReader;
 import org.apache.avro.generic.GenericDatumWriter;
+import org.apache.avro.io.Decoder;
 import org.apache.avro.io.DecoderFactory;
 import org.apache.avro.io.EncoderFactory;
 import org.jspecify.annotations.Nullable;
@@ -80,6 +82,15 @@ class AvroPropertyTest {
     if (SEEDS.checksCoverage()) {
       assertThat(Math.min(verdicts[0], verdicts[1])).isGreaterThan(SEEDS.count() / 10);
     }
+  }
+
+  @Test
+  void anArrayCanBeReadWithAWiderItemType() throws IOException {
+    Schema writer = Schema.createArray(Schema.create(Schema.Type.INT));
+    Schema reader = Schema.createArray(Schema.create(Schema.Type.DOUBLE));
+
+    assertThat(Avro.parse(reader.toString()).canRead(Avro.parse(writer.toString()), false)).isEmpty();
+    assertThat(read(writer, reader, write(writer, List.of(1, 2)))).hasToString("[1.0, 2.0]");
   }
 
   @Tag("simulation")
@@ -155,6 +166,9 @@ class AvroPropertyTest {
 
   private static Object read(Schema writer, Schema reader, byte[] payload) throws IOException {
     GenericData data = new GenericData().setFastReaderEnabled(false);
-    return new GenericDatumReader<>(writer, reader, data).read(null, DecoderFactory.get().binaryDecoder(payload, null));
+    // If the decoder knows the payload's length, Avro 1.12.2 compares it with the item size in the reader's schema, and
+    // rejects valid arrays that were written with smaller items. The direct decoder does not know the length.
+    Decoder decoder = DecoderFactory.get().directBinaryDecoder(new ByteArrayInputStream(payload), null);
+    return new GenericDatumReader<>(writer, reader, data).read(null, decoder);
   }
 }
