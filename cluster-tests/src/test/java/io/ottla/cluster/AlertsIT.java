@@ -77,7 +77,7 @@ class AlertsIT {
       aBrokerIsCutOffFromTheControllers(prometheus);
       aClockIsWrong(prometheus);
       strangersCall(prometheus);
-      aCertificateEndsAndPasswordsAreGuessed(prometheus);
+      aCertificateEndsAndApiKeysAreGuessed(prometheus);
       aDiskFillsUp(prometheus);
     }
     assertThat(silent).as("alerts that did not fire").isEmpty();
@@ -220,7 +220,7 @@ class AlertsIT {
         LIMIT), "NodeRefused");
   }
 
-  private void aCertificateEndsAndPasswordsAreGuessed(Prometheus prometheus) throws IOException, InterruptedException {
+  private void aCertificateEndsAndApiKeysAreGuessed(Prometheus prometheus) throws IOException, InterruptedException {
     Node broker = cluster.brokers().getFirst();
     Path key = home.resolve("tls.key");
     Path certificate = home.resolve("tls.crt");
@@ -233,8 +233,8 @@ class AlertsIT {
         "true"));
     broker.start();
     cluster.awaitReady(broker);
-    HttpTransport guesser =
-        new HttpTransport(new ClientCredentials(ClientCredentials.basic("admin", "12345678"), null));
+    // With passwords, the rate of failures would depend on how fast the CPU computes their hashes.
+    HttpTransport guesser = new HttpTransport(new ClientCredentials("Bearer guessed.secret", null));
     fires(prometheus, () -> IntStream.range(0, 100).forEach(_ -> {
       try {
         guesser.exchange(URI.create(broker.clientUrl()), HttpTransport.Call.get("/topics", "*/*"), LIMIT);
