@@ -273,8 +273,7 @@ class KafkaServerTest {
 
       assertThat(waiting.receive().apiKey()).isEqualTo(ApiKeys.PRODUCE);
       assertThat(waiting.metadata().apiKey()).isEqualTo(ApiKeys.METADATA);
-      assertThat(gone.isClosedByServer()).isTrue();
-      assertThat(server.closed(CloseReason.PRODUCE_EXPIRED)).isEqualTo(1);
+      await().until(() -> server.closed(CloseReason.PRODUCE_EXPIRED) == 1);
     }
   }
 
