@@ -222,6 +222,11 @@ public final class ClusterHarness implements BeforeEachCallback, AfterEachCallba
     return Objects.requireNonNull(kafkaAddresses.get(broker.id()), "the broker has no Kafka listener");
   }
 
+  /** Returns an unused {@code host:port} for an additional listener. */
+  public String freeAddress() {
+    return NodeSpec.HOST + ":" + ports.next();
+  }
+
   /** Returns the value of {@code bootstrap.servers} for a Kafka client. */
   public String bootstrapServers() {
     return brokers().stream().map(this::kafkaAddress).collect(Collectors.joining(","));
@@ -302,7 +307,7 @@ public final class ClusterHarness implements BeforeEachCallback, AfterEachCallba
                   .collect(Collectors.joining()));
     }
     if (app.isBroker() && kafka) {
-      kafkaAddresses.put(id, NodeSpec.HOST + ":" + ports.next());
+      kafkaAddresses.put(id, freeAddress());
       node.settings().put("listeners", node.settings().getOrDefault("listeners",
           "CLIENT://" + NodeSpec.HOST + ":" + spec.clientPort() + ",INTERNAL://" + node.internalAddress())
           + ",KAFKA://" + kafkaAddress(node));
