@@ -446,6 +446,22 @@ class ProducerTransferTest {
     assertAcceptsOnlyTheTruncatedBatches(log);
   }
 
+  /** The Java client limits the batches in flight for each broker, so it can exceed five after a leader change. */
+  @Test
+  void aProducerWithSixTruncatedBatchesIsRejectedAndRewritesThemInItsNextEpoch() {
+    replaceDeletedBatches();
+    source.send(2, 7);
+    restartLeader();
+
+    copyAndLeadFrom(3);
+
+    assertRejects(log, source.batch(2, 2), ErrorCode.OUT_OF_ORDER_SEQUENCE);
+    for (int sequence = 0; sequence < 6; sequence++) {
+      assertThat(source.send(log, Batches.produced(Batches.NOW, 2, 1, sequence, "retry"))).isEqualTo(3 + sequence);
+    }
+    assertRejects(log, source.batch(2, 3), ErrorCode.INVALID_PRODUCER_EPOCH);
+  }
+
   @Test
   void aCopyAfterAnOverflowOfTheUndoLogRejectsThemAlsoOnTheNextReplica() {
     replaceDeletedBatches();
