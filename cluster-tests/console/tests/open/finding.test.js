@@ -2,9 +2,9 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { checkAppearance, openConsole } from '../../kit/browser.js';
 import { createTopic, eventually } from '../../kit/cluster.js';
+import { button } from '../../kit/controls.js';
 import { column, expectValues, produce, range } from '../../kit/messages.js';
 
-const button = (page, name) => page.getByRole('button', { name, exact: true });
 const link = (page, name) => page.getByRole('link', { name, exact: true });
 
 const expectColumn = (page, title, cells) =>

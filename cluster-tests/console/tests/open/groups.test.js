@@ -7,11 +7,11 @@ import { createServer } from 'node:http';
 import { test } from 'node:test';
 import { checkAppearance, openConsole } from '../../kit/browser.js';
 import { api, createTopic, eventually, nodes, uniqueName, v3 } from '../../kit/cluster.js';
+import { button, submit } from '../../kit/controls.js';
 
 const V2 = { 'Content-Type': 'application/vnd.kafka.v2+json' };
 
 const groupPath = (group) => `/consumer-groups/${encodeURIComponent(group)}`;
-const button = (scope, name) => scope.getByRole('button', { name, exact: true });
 const notice = (page, text) => page.locator('.notices .callout', { hasText: text }).last();
 
 function produce(topic, partition, count) {
@@ -54,11 +54,6 @@ function expectFigure(page, label, value) {
 }
 
 /** Sends the request of the open dialog, and waits until the dialog has closed. */
-async function submit(page, name) {
-  await button(page.getByRole('dialog'), name).click();
-  await page.locator('ot-action').waitFor({ state: 'detached' });
-}
-
 test('the list loads the lag only of visible groups, with three requests at a time', async (t) => {
   const topic = await createTopic(t, 'clicks');
   await produce(topic, 0, 100);

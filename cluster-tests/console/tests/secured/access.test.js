@@ -5,8 +5,8 @@ import { createServer } from 'node:http';
 import { test } from 'node:test';
 import { checkAppearance, openConsole, signIn } from '../../kit/browser.js';
 import { api, brokerUrl, createTopic, eventually, nodes, PASSWORD, uniqueName, v3 } from '../../kit/cluster.js';
+import { button, submit } from '../../kit/controls.js';
 
-const button = (scope, name) => scope.getByRole('button', { name, exact: true });
 const link = (scope, name) => scope.getByRole('link', { name, exact: true });
 const ANY_ACL = 'resource_type=ANY&pattern_type=ANY&operation=ANY&permission=ANY';
 
@@ -25,11 +25,6 @@ async function statusWith(user, password) {
 }
 
 /** Clicks the button that submits the open dialog, and waits until the dialog has closed. */
-async function submit(page, name) {
-  await button(page.getByRole('dialog'), name).click();
-  await page.locator('ot-action').waitFor({ state: 'detached' });
-}
-
 /** Posts from the page's own origin with its cookies, and returns the status. */
 function postFrom(page, path, body, withCsrfHeader) {
   return page.evaluate(

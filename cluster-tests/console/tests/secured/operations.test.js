@@ -1,8 +1,9 @@
-// Each operation on a topic works with only the permission that the manual names for it.
+// Each operation works with only the permission that the manual names for it.
 import assert from 'node:assert/strict';
 import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { test } from 'node:test';
+import kafkajs from 'kafkajs';
 import { openConsole } from '../../kit/browser.js';
 import {
   api,
@@ -15,16 +16,11 @@ import {
   uniqueName,
   v3,
 } from '../../kit/cluster.js';
+import { button, submit } from '../../kit/controls.js';
 import { produce } from '../../kit/messages.js';
 
 const COPY_RATE = '/broker-configs/replica.recovery.max.bytes.per.second';
-const button = (scope, name) => scope.getByRole('button', { name, exact: true });
 const firstPartition = async (topic) => (await api('GET', `/ottla/v1/topics/${topic}/replicas`)).partitions[0];
-
-async function submit(page, name) {
-  await button(page.getByRole('dialog'), name).click();
-  await page.getByRole('dialog').waitFor({ state: 'detached' });
-}
 
 function allow(user, [operation, resource_type, resource_name]) {
   const entry = { pattern_type: 'LITERAL', principal: `User:${user}`, host: '*', permission: 'ALLOW' };
@@ -63,7 +59,7 @@ test('ALTER_CONFIGS on a topic allows setting its schema', async (t) => {
   assert.equal((await api('GET', `/topics/${topic}/schema`)).type, 'array');
 });
 
-test('ALTER on the cluster allows starting and cancelling a reassignment', async (t) => {
+test('ALTER on the cluster allows starting and cancelling a reassignment, and electing a leader', async (t) => {
   const topic = await createTopic(t, 'moved', 1, {
     partitions_count: undefined,
     replicas_assignments: { 0: [101, 102] },
@@ -84,6 +80,43 @@ test('ALTER on the cluster allows starting and cancelling a reassignment', async
   await button(page, 'Cancel').click();
   await submit(page, 'Keep the old replicas');
   await eventually(async () => assert.deepEqual(await replicas(), [101, 102]));
+
+  await button(page, 'Reassign').click();
+  await page.locator('[name=replicas]').fill('102, 101');
+  await submit(page, 'Reassign');
+  await button(page, 'Elect leaders').click();
+  await submit(page, 'Elect leaders');
+  await eventually(async () => assert.equal((await firstPartition(topic)).leader, 102));
+});
+
+test('DESCRIBE on a transactional id shows its transaction, and WRITE allows aborting it', async (t) => {
+  const topic = await createTopic(t, 'held');
+  const transactionalId = uniqueName('billing');
+  const user = await userWith(t, ['DESCRIBE', 'TRANSACTIONAL_ID', transactionalId]);
+  const overview = await openConsole(t, '', { user: 'admin' });
+  const producer = new kafkajs.Kafka({
+    brokers: (await overview.locator('dt:text-is("bootstrap.servers") + dd').innerText()).trim().split(','),
+    sasl: { mechanism: 'plain', username: 'admin', password: PASSWORD },
+    logLevel: 0,
+    retry: { retries: 10 },
+  }).producer({ transactionalId, transactionTimeout: 300_000 });
+  t.after(() => producer.disconnect());
+  await producer.connect();
+  const transaction = await producer.transaction();
+  await transaction.send({ topic, messages: [{ value: 'pending' }] });
+
+  const page = await openConsole(t, 'transactions', { user });
+  await page.getByRole('link', { name: transactionalId }).click();
+  await page.locator('dt:text-is("Producer")').waitFor();
+  assert.equal(await button(page, 'Abort').count(), 0);
+
+  await allow(user, ['WRITE', 'TRANSACTIONAL_ID', transactionalId]);
+  await page.reload();
+  await button(page, 'Abort').click();
+  await page.getByLabel('Type abort to confirm').fill('abort');
+  await submit(page, 'Abort transaction');
+  await eventually(async () => assert.equal((await firstPartition(topic)).last_stable_offset, 2));
+  await assert.rejects(transaction.commit());
 });
 
 test('`ottla search` needs READ on the topic', async (t) => {

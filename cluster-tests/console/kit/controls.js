@@ -1,0 +1,10 @@
+// Finds and operates the controls that many pages have.
+
+/** Returns the button with exactly this name in a page or in a part of it. */
+export const button = (scope, name) => scope.getByRole('button', { name, exact: true });
+
+/** Presses a button of the open dialog, and waits until the dialog has closed. */
+export async function submit(page, name) {
+  await button(page.getByRole('dialog'), name).click();
+  await page.getByRole('dialog').waitFor({ state: 'detached' });
+}
