@@ -21,6 +21,7 @@ import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
 import java.util.function.Function;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -148,5 +149,30 @@ class ClusterGroupGatewayTest {
 
     assertThat(ended).succeedsWithin(Duration.ofMinutes(1));
     assertThat(cluster.attempts).isEqualTo(3);
+  }
+
+  @Test
+  void atMostAThousandEndsOfPollsAreRetriedAtATime() {
+    Thread caller = Thread.currentThread();
+    CompletableFuture<Boolean> recovered = new CompletableFuture<>();
+    onAttempt = _ -> {
+      if (!Thread.currentThread().equals(caller)) {
+        recovered.join(); // only the retries wait
+      }
+    };
+    GroupCall<?> end = new GroupCall.Deliver("g", "m", 1, List.of());
+    cluster.script(UNKNOWN);
+
+    CompletableFuture<?>[] retried = Stream.generate(() -> gateway.begin(end)).limit(1_100)
+        .filter(ended -> !ended.isCompletedExceptionally()).toArray(CompletableFuture<?>[]::new);
+    cluster.script("OK");
+    recovered.complete(true);
+
+    // The limit applies to the JVM, in which retries of an earlier test may still be running.
+    assertThat(retried).hasSizeBetween(900, 1_000);
+    assertThat(CompletableFuture.allOf(retried)).succeedsWithin(Duration.ofMinutes(1));
+    cluster.script(UNKNOWN + " OK");
+    CompletableFuture<?> next = gateway.begin(end);
+    assertThat(next).as("a retry after the others have ended").succeedsWithin(Duration.ofMinutes(1));
   }
 }
