@@ -89,6 +89,9 @@ class TransactionalReadersIT {
       }
       assertThat(ottla(brokers.getLast(), "consume ledger --from-beginning"))
           .contains("ledger-0: an open transaction holds back offsets 5 to 7");
+      // The aborted record and the record behind the open transaction both contain this text.
+      assertThat(ottla(brokers.getLast(), "search ledger d"))
+          .contains("ledger-0: an open transaction holds back offsets 5 to 7", "0 matches");
       assertThat(values(first, "consume ledger --group audit --from-beginning")).containsExactly("a", "b");
       assertThat(ottla(first, "groups describe audit")).containsPattern("ledger +0 +5 +5 +0");
 
