@@ -46,6 +46,8 @@ import org.junit.jupiter.api.io.TempDir;
 @Tag("group-5")
 class AlertsIT {
   private static final Duration LIMIT = Duration.ofMinutes(1);
+  /** MetadataLag needs more than 1,000 metadata changes, which take about a minute on a slow machine. */
+  private static final Duration ALERT_LIMIT = Duration.ofMinutes(3);
   private static final String DATA = "data-2";
   private static final int DISK_MIB = 128;
   /** The fewest elections that exceed the threshold of the alert. */
@@ -291,7 +293,7 @@ class AlertsIT {
   private void fires(Prometheus prometheus, Runnable meanwhile, String... alerts) {
     long began = System.nanoTime();
     Set<String> missing = new TreeSet<>(Arrays.asList(alerts));
-    Waiting.holdsWithin(LIMIT, () -> {
+    Waiting.holdsWithin(ALERT_LIMIT, () -> {
       meanwhile.run();
       for (String alert : prometheus.firing()) {
         if (missing.remove(alert)) {
