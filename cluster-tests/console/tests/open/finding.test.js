@@ -2,10 +2,8 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { checkAppearance, openConsole } from '../../kit/browser.js';
 import { createTopic, eventually } from '../../kit/cluster.js';
-import { button } from '../../kit/controls.js';
+import { button, link } from '../../kit/controls.js';
 import { column, expectValues, produce, range } from '../../kit/messages.js';
-
-const link = (page, name) => page.getByRole('link', { name, exact: true });
 
 const expectColumn = (page, title, cells) =>
   eventually(async () => assert.deepEqual(await column(page, title), cells.map(String)));

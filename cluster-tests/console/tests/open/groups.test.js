@@ -53,7 +53,6 @@ function expectFigure(page, label, value) {
   return eventually(async () => assert.equal((await figure.innerText()).split('\n')[0], value));
 }
 
-/** Sends the request of the open dialog, and waits until the dialog has closed. */
 test('the list loads the lag only of visible groups, with three requests at a time', async (t) => {
   const topic = await createTopic(t, 'clicks');
   await produce(topic, 0, 100);

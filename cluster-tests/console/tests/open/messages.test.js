@@ -6,10 +6,9 @@ import { test } from 'node:test';
 import { promisify } from 'node:util';
 import { checkAppearance, openConsole } from '../../kit/browser.js';
 import { api, brokerUrl, createTopic, eventually, uniqueName, v3 } from '../../kit/cluster.js';
-import { button } from '../../kit/controls.js';
+import { button, link } from '../../kit/controls.js';
 import { base64, column, expectValues, produce, range } from '../../kit/messages.js';
 
-const link = (page, name) => page.getByRole('link', { name, exact: true });
 const control = (page, name) => page.getByLabel(name, { exact: true });
 const shownValue = (page) => page.locator('.record .content pre').textContent();
 

@@ -3,10 +3,8 @@ import { test } from 'node:test';
 import kafkajs from 'kafkajs';
 import { checkAppearance, openConsole } from '../../kit/browser.js';
 import { api, brokerUrl, createTopic, eventually, uniqueName } from '../../kit/cluster.js';
-import { button, submit } from '../../kit/controls.js';
+import { button, link, submit } from '../../kit/controls.js';
 import { expectValues, produce, range } from '../../kit/messages.js';
-
-const link = (page, name) => page.getByRole('link', { name, exact: true });
 
 test("a Kafka client connects to the overview's address, and its open transaction is shown and aborted", async (t) => {
   const topic = await createTopic(t, 'held');

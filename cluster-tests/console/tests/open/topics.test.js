@@ -3,10 +3,9 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { checkAppearance, openConsole } from '../../kit/browser.js';
 import { api, brokerUrl, createTopic, eventually, uniqueName, v3 } from '../../kit/cluster.js';
-import { button } from '../../kit/controls.js';
+import { button, link } from '../../kit/controls.js';
 import { startProxy } from '../../kit/proxy.js';
 
-const link = (scope, name) => scope.getByRole('link', { name, exact: true });
 const heading = (page, name) => page.getByRole('heading', { name, level: 1, exact: true });
 const setting = (topic, name) => v3('GET', `/topics/${topic}/configs/${name}`);
 

@@ -5,9 +5,8 @@ import { createServer } from 'node:http';
 import { test } from 'node:test';
 import { checkAppearance, openConsole, signIn } from '../../kit/browser.js';
 import { api, brokerUrl, createTopic, eventually, nodes, PASSWORD, uniqueName, v3 } from '../../kit/cluster.js';
-import { button, submit } from '../../kit/controls.js';
+import { button, link, submit } from '../../kit/controls.js';
 
-const link = (scope, name) => scope.getByRole('link', { name, exact: true });
 const ANY_ACL = 'resource_type=ANY&pattern_type=ANY&operation=ANY&permission=ANY';
 
 /** Returns a user name. The user and the user's ACLs are deleted when the test ends. */
@@ -24,7 +23,6 @@ async function statusWith(user, password) {
   return (await fetch(`${brokerUrl()}/topics`, { headers })).status;
 }
 
-/** Clicks the button that submits the open dialog, and waits until the dialog has closed. */
 /** Posts from the page's own origin with its cookies, and returns the status. */
 function postFrom(page, path, body, withCsrfHeader) {
   return page.evaluate(

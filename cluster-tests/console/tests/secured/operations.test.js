@@ -16,7 +16,7 @@ import {
   uniqueName,
   v3,
 } from '../../kit/cluster.js';
-import { button, submit } from '../../kit/controls.js';
+import { button, link, submit } from '../../kit/controls.js';
 import { produce } from '../../kit/messages.js';
 
 const COPY_RATE = '/broker-configs/replica.recovery.max.bytes.per.second';
@@ -106,9 +106,13 @@ test('DESCRIBE on a transactional id shows its transaction, and WRITE allows abo
   await transaction.send({ topic, messages: [{ value: 'pending' }] });
 
   const page = await openConsole(t, 'transactions', { user });
-  await page.getByRole('link', { name: transactionalId }).click();
+  const permissions = page.waitForResponse((response) => response.url().includes(`transaction=${transactionalId}`));
+  await link(page, transactionalId).click();
+  assert.equal((await (await permissions).json()).may.abort, false);
   await page.locator('dt:text-is("Producer")').waitFor();
   assert.equal(await button(page, 'Abort').count(), 0);
+  const asUser = { Authorization: `Basic ${btoa(`${user}:${PASSWORD}`)}` };
+  await assert.rejects(api('POST', `/transactions/${transactionalId}/abort`, undefined, asUser), /returned 403/);
 
   await allow(user, ['WRITE', 'TRANSACTIONAL_ID', transactionalId]);
   await page.reload();

@@ -47,7 +47,7 @@ import org.junit.jupiter.api.io.TempDir;
 class AlertsIT {
   private static final Duration LIMIT = Duration.ofMinutes(1);
   /** MetadataLag needs more than 1,000 metadata changes, which take about a minute on a slow machine. */
-  private static final Duration ALERT_LIMIT = Duration.ofMinutes(3);
+  private static final Duration METADATA_LAG_LIMIT = Duration.ofMinutes(3);
   private static final String DATA = "data-2";
   private static final int DISK_MIB = 128;
   /** The fewest elections that exceed the threshold of the alert. */
@@ -199,7 +199,7 @@ class AlertsIT {
     assertThat(cluster.internal().tell(victim, FaultEndpoints.CALLS, new FaultEndpoints.Calls(rules))).isTrue();
     String clusters = any.clientUrl() + "/v3/clusters/";
     String id = cluster.http().getJson(any.clientUrl() + "/v3/clusters", LIMIT).at("/data/0/cluster_id").asText();
-    fires(prometheus, () -> {
+    fires(prometheus, METADATA_LAG_LIMIT, () -> {
       // Each is answered only after a wait for the broker that does not hear of it.
       try (ExecutorService threads = Executors.newVirtualThreadPerTaskExecutor()) {
         IntStream.range(0, 600).forEach(i -> threads.execute(() -> cluster.http().post(
@@ -291,9 +291,13 @@ class AlertsIT {
    * its end.
    */
   private void fires(Prometheus prometheus, Runnable meanwhile, String... alerts) {
+    fires(prometheus, LIMIT, meanwhile, alerts);
+  }
+
+  private void fires(Prometheus prometheus, Duration limit, Runnable meanwhile, String... alerts) {
     long began = System.nanoTime();
     Set<String> missing = new TreeSet<>(Arrays.asList(alerts));
-    Waiting.holdsWithin(ALERT_LIMIT, () -> {
+    Waiting.holdsWithin(limit, () -> {
       meanwhile.run();
       for (String alert : prometheus.firing()) {
         if (missing.remove(alert)) {

@@ -56,13 +56,20 @@ class TlsMigrationIT {
     restartBrokersWhileClientsRun(plaintext);
 
     cluster.brokers().forEach(broker -> broker.settings().remove(PROTOCOL_MAP));
-    restartBrokersWhileClientsRun(Map.of("bootstrap.servers", tlsServers, "security.protocol", "SSL",
-        "ssl.truststore.type", "PEM", "ssl.truststore.location", keys + "/tls.crt"));
+    restartBrokersWhileClientsRun(withTls(tlsServers, keys));
 
+    try (Admin admin = Admin.create(withTls(cluster.bootstrapServers(), keys))) {
+      assertThat(admin.describeCluster().nodes().get()).as("the old listeners with TLS").hasSize(3);
+    }
     try (Admin admin = Admin.create(plaintext)) {
       assertThatThrownBy(admin.describeCluster(new DescribeClusterOptions().timeoutMs(5_000)).nodes()::get)
           .as("a client without TLS").hasCauseInstanceOf(TimeoutException.class);
     }
+  }
+
+  private static Map<String, Object> withTls(String servers, Path keys) {
+    return Map.of("bootstrap.servers", servers, "security.protocol", "SSL", "ssl.truststore.type", "PEM",
+        "ssl.truststore.location", keys + "/tls.crt");
   }
 
   /** Changes the settings for the broker's next start, and returns the address of the new listener. */
