@@ -23,15 +23,23 @@
   </licenses>
 
   <modules>
-    <module>formats</module>
+    <module>modules/formats</module>
     <module>common</module>
     <!-- The broker takes longest, so a parallel build starts it first. -->
+    <module>modules</module>
+    <module>modules/engine</module>
+    <module>modules/remote</module>
+    <module>modules/schemas</module>
+    <module>modules/records</module>
+    <module>modules/groups</module>
+    <module>modules/queues</module>
+    <module>modules/kafka</module>
     <module>broker-service</module>
     <module>controller-service</module>
     <module>standalone</module>
     <module>cli</module>
     <module>distribution</module>
-    <module>ottla-server</module>
+    <module>modules/ottla-server</module>
     <module>ottla-test</module>
     <module>cluster-tests</module>
     <module>benchmarks</module>
@@ -92,7 +100,7 @@
     <toolchains-plugin.version>3.3.0</toolchains-plugin.version>
     <enforcer-plugin.version>3.7.0</enforcer-plugin.version>
 
-    <formatter.config>${maven.multiModuleProjectDirectory}/build-config/eclipse-formatter.xml</formatter.config>
+    <formatter.config>${maven.multiModuleProjectDirectory}/.mvn/eclipse-formatter.xml</formatter.config>
     <!-- The JUnit tag expressions and simulation seeds of the default build. The profiles override them. -->
     <rotating.tags>group-1 | group-2 | group-3 | group-4 | group-5 | group-6 | group-7 | group-8 | group-9 | group-10 | group-11 | group-12</rotating.tags>
     <unit.tags>!(extended | faults | ${rotating.tags})</unit.tags>
@@ -100,8 +108,6 @@
     <ottla.sim.seeds>10</ottla.sim.seeds>
     <!-- Whether integration tests create the nodes' AOT caches, which pays off only when many nodes start. -->
     <ottla.cluster.aot>false</ottla.cluster.aot>
-    <!-- The test classes that the `check` profile leaves out; large modules add to them. -->
-    <check.excludes>**/*ArchitectureTest.java</check.excludes>
     <java.lints>-Xlint:all,-processing,-serial,-classfile,-this-escape</java.lints>
     <lint.compiler.level>1</lint.compiler.level>
     <!-- A regular expression for the source directories that Error Prone and NullAway skip. -->
@@ -120,6 +126,21 @@
       <dependency><groupId>io.ottla</groupId><artifactId>broker-service</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>io.ottla</groupId><artifactId>standalone</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>io.ottla</groupId><artifactId>cli</artifactId><version>${project.version}</version></dependency>
+      <dependency><groupId>io.ottla</groupId><artifactId>engine</artifactId><version>${project.version}</version></dependency>
+      <dependency><groupId>io.ottla</groupId><artifactId>remote</artifactId><version>${project.version}</version></dependency>
+      <dependency><groupId>io.ottla</groupId><artifactId>schemas</artifactId><version>${project.version}</version></dependency>
+      <dependency><groupId>io.ottla</groupId><artifactId>records</artifactId><version>${project.version}</version></dependency>
+      <dependency><groupId>io.ottla</groupId><artifactId>groups</artifactId><version>${project.version}</version></dependency>
+      <dependency><groupId>io.ottla</groupId><artifactId>queues</artifactId><version>${project.version}</version></dependency>
+      <dependency><groupId>io.ottla</groupId><artifactId>kafka</artifactId><version>${project.version}</version></dependency>
+      <dependency><groupId>io.ottla</groupId><artifactId>formats</artifactId><version>${project.version}</version><type>test-jar</type></dependency>
+      <dependency><groupId>io.ottla</groupId><artifactId>engine</artifactId><version>${project.version}</version><type>test-jar</type></dependency>
+      <dependency><groupId>io.ottla</groupId><artifactId>remote</artifactId><version>${project.version}</version><type>test-jar</type></dependency>
+      <dependency><groupId>io.ottla</groupId><artifactId>schemas</artifactId><version>${project.version}</version><type>test-jar</type></dependency>
+      <dependency><groupId>io.ottla</groupId><artifactId>records</artifactId><version>${project.version}</version><type>test-jar</type></dependency>
+      <dependency><groupId>io.ottla</groupId><artifactId>groups</artifactId><version>${project.version}</version><type>test-jar</type></dependency>
+      <dependency><groupId>io.ottla</groupId><artifactId>queues</artifactId><version>${project.version}</version><type>test-jar</type></dependency>
+      <dependency><groupId>io.ottla</groupId><artifactId>kafka</artifactId><version>${project.version}</version><type>test-jar</type></dependency>
       <dependency><groupId>org.springdoc</groupId><artifactId>springdoc-openapi-starter-webmvc-ui</artifactId><version>${springdoc.version}</version></dependency>
       <dependency><groupId>io.github.resilience4j</groupId><artifactId>resilience4j-spring-boot3</artifactId><version>${resilience4j.version}</version></dependency>
       <dependency><groupId>org.jspecify</groupId><artifactId>jspecify</artifactId><version>${jspecify.version}</version></dependency>
@@ -419,40 +440,48 @@
       </build>
     </profile>
     <profile>
-      <!-- `mvn test -pl broker-service -am -Dcheck=broker` runs the fast tests of the package io.ottla.broker. -->
+      <!-- `mvn test -pl :queues -am -Dcheck=queues` runs the unit tests of that module, and not those of the modules
+           that it uses. -->
       <id>check</id>
       <activation><property><name>check</name></property></activation>
-      <properties>
-        <unit.tags>!(extended | faults | simulation | ${rotating.tags})</unit.tags>
-        <!-- Despite its name, `false` compiles only the changed files instead of their whole module. -->
-        <maven.compiler.useIncrementalCompilation>false</maven.compiler.useIncrementalCompilation>
-      </properties>
       <build>
         <plugins>
           <plugin>
-            <!-- Without the compiler's status files, the next ordinary build compiles the whole module again. -->
             <groupId>org.apache.maven.plugins</groupId>
-            <artifactId>maven-clean-plugin</artifactId>
+            <artifactId>maven-enforcer-plugin</artifactId>
+            <inherited>false</inherited>
             <executions>
               <execution>
-                <id>forget-compiler-status</id>
-                <phase>initialize</phase>
-                <goals><goal>clean</goal></goals>
+                <id>checked-module</id>
+                <goals><goal>enforce</goal></goals>
                 <configuration>
-                  <excludeDefaultDirectories>true</excludeDefaultDirectories>
-                  <filesets><fileset><directory>${project.build.directory}/maven-status</directory></fileset></filesets>
+                  <rules>
+                    <requireProperty>
+                      <property>session.projects</property>
+                      <regex>.*io.ottla:${check}:.*</regex>
+                      <regexMessage>-Dcheck=${check} names no module of this build.</regexMessage>
+                    </requireProperty>
+                  </rules>
                 </configuration>
               </execution>
             </executions>
           </plugin>
           <plugin>
-            <groupId>org.apache.maven.plugins</groupId>
-            <artifactId>maven-surefire-plugin</artifactId>
-            <configuration>
-              <argLine>@{argLine} ${test.jvm.args} -XX:TieredStopAtLevel=1</argLine>
-              <includes><include>io/ottla/${check}/**/*Test.java</include></includes>
-              <excludes><exclude>${check.excludes}</exclude></excludes>
-            </configuration>
+            <groupId>org.codehaus.mojo</groupId>
+            <artifactId>build-helper-maven-plugin</artifactId>
+            <executions>
+              <execution>
+                <id>skip-other-modules</id>
+                <goals><goal>regex-property</goal></goals>
+                <configuration>
+                  <name>skipTests</name>
+                  <value>${project.artifactId}</value>
+                  <regex>^(?!${check}$).+</regex>
+                  <replacement>true</replacement>
+                  <failIfNoMatch>false</failIfNoMatch>
+                </configuration>
+              </execution>
+            </executions>
           </plugin>
         </plugins>
       </build>

@@ -11,10 +11,6 @@
   <description>The ottla command: local clusters, topics, produce, consume, quorum.</description>
   <properties>
     <start-class>io.ottla.cli.Ottla</start-class>
-    <check.excludes>
-      **/*ArchitectureTest.java, **/*CommandTest.java, **/*CommandsTest.java, **/OttlaTest.java,
-      **/ServerAnswersTest.java, **/ConsumeGroupTest.java, **/ProduceOrderTest.java, **/LocalClusterTest.java
-    </check.excludes>
   </properties>
   <dependencies>
     <dependency><groupId>io.ottla</groupId><artifactId>formats</artifactId></dependency>
@@ -25,7 +21,7 @@
     <dependency><groupId>org.hdrhistogram</groupId><artifactId>HdrHistogram</artifactId></dependency>
     <dependency><groupId>org.apache.kafka</groupId><artifactId>kafka-clients</artifactId><scope>test</scope></dependency>
     <dependency><groupId>org.wiremock</groupId><artifactId>wiremock-standalone</artifactId><scope>test</scope></dependency>
-    <dependency><groupId>io.ottla</groupId><artifactId>formats</artifactId><version>${project.version}</version><type>test-jar</type><scope>test</scope></dependency>
+    <dependency><groupId>io.ottla</groupId><artifactId>formats</artifactId><type>test-jar</type><scope>test</scope></dependency>
   </dependencies>
   <build>
     <plugins>

@@ -35,7 +35,14 @@
     <dependency><groupId>com.marcnuri.helm-java</groupId><artifactId>helm-java</artifactId><scope>test</scope></dependency>
     <dependency><groupId>com.marcnuri.helm-java</groupId><artifactId>linux-amd64</artifactId><scope>test</scope></dependency>
     <dependency><groupId>org.springframework.boot</groupId><artifactId>spring-boot-starter-test</artifactId><scope>test</scope></dependency>
-    <dependency><groupId>io.ottla</groupId><artifactId>formats</artifactId><version>${project.version}</version><type>test-jar</type><scope>test</scope></dependency>
+    <dependency><groupId>io.ottla</groupId><artifactId>formats</artifactId><type>test-jar</type><scope>test</scope></dependency>
+    <dependency><groupId>io.ottla</groupId><artifactId>engine</artifactId><type>test-jar</type><scope>test</scope></dependency>
+    <dependency><groupId>io.ottla</groupId><artifactId>remote</artifactId><type>test-jar</type><scope>test</scope></dependency>
+    <dependency><groupId>io.ottla</groupId><artifactId>schemas</artifactId><type>test-jar</type><scope>test</scope></dependency>
+    <dependency><groupId>io.ottla</groupId><artifactId>records</artifactId><type>test-jar</type><scope>test</scope></dependency>
+    <dependency><groupId>io.ottla</groupId><artifactId>groups</artifactId><type>test-jar</type><scope>test</scope></dependency>
+    <dependency><groupId>io.ottla</groupId><artifactId>queues</artifactId><type>test-jar</type><scope>test</scope></dependency>
+    <dependency><groupId>io.ottla</groupId><artifactId>kafka</artifactId><type>test-jar</type><scope>test</scope></dependency>
   </dependencies>
 
   <build>

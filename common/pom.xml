@@ -10,11 +10,6 @@
   <name>Ottla :: common</name>
   <description>Code shared by both services: IDs, errors, port interfaces, record batches, metadata, wire records and HTTP support.</description>
 
-  <properties>
-    <check.excludes>
-      **/*ArchitectureTest.java, **/boot/**, **/config/**, **/http/**
-    </check.excludes>
-  </properties>
   <dependencies>
     <dependency><groupId>io.ottla</groupId><artifactId>formats</artifactId></dependency>
     <dependency><groupId>org.pcollections</groupId><artifactId>pcollections</artifactId></dependency>

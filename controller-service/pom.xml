@@ -12,10 +12,6 @@
 
   <properties>
     <start-class>io.ottla.controller.boot.ControllerApplication</start-class>
-    <check.excludes>
-      **/*ArchitectureTest.java, **/boot/**, **/http/**, **/runtime/**, **/storage/**,
-      **/*SimulationTest.java, **/FailoverTimeTest.java, **/ReplicaPlacerTest.java
-    </check.excludes>
   </properties>
   <dependencies>
     <dependency><groupId>io.ottla</groupId><artifactId>common</artifactId></dependency>
@@ -24,7 +20,7 @@
     <dependency><groupId>io.micrometer</groupId><artifactId>micrometer-registry-prometheus</artifactId></dependency>
     <dependency><groupId>org.springframework.boot</groupId><artifactId>spring-boot-starter-test</artifactId><scope>test</scope></dependency>
     <dependency><groupId>org.wiremock</groupId><artifactId>wiremock-standalone</artifactId><scope>test</scope></dependency>
-    <dependency><groupId>io.ottla</groupId><artifactId>formats</artifactId><version>${project.version}</version><type>test-jar</type><scope>test</scope></dependency>
+    <dependency><groupId>io.ottla</groupId><artifactId>formats</artifactId><type>test-jar</type><scope>test</scope></dependency>
   </dependencies>
   <build>
     <plugins>

@@ -4,13 +4,22 @@ import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.classes;
 import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.noClasses;
 
 import com.tngtech.archunit.core.importer.ImportOption;
+import com.tngtech.archunit.core.importer.Location;
 import com.tngtech.archunit.junit.AnalyzeClasses;
 import com.tngtech.archunit.junit.ArchTest;
 import com.tngtech.archunit.lang.ArchRule;
 
 /** The broker's rules for single classes and libraries. {@code PackageRulesTest} has the rules between packages. */
-@AnalyzeClasses(packages = "io.ottla.broker", importOptions = ImportOption.DoNotIncludeTests.class)
+@AnalyzeClasses(packages = "io.ottla.broker", importOptions = ArchitectureTest.MainClasses.class)
 final class ArchitectureTest {
+  /** The tests of the broker's other modules are on the class path, as directories or as jars. */
+  static final class MainClasses implements ImportOption {
+    @Override
+    public boolean includes(Location location) {
+      return Predefined.DO_NOT_INCLUDE_TESTS.includes(location) && !location.contains("-tests.jar");
+    }
+  }
+
   /** The chunk cache has its own file access, because its failures must not take a log directory offline. */
   @ArchTest
   static final ArchRule ONLY_STORAGE_OPENS_FILES = noClasses().that()

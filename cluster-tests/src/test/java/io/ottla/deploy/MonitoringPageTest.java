@@ -7,11 +7,9 @@ import io.micrometer.core.instrument.Meter;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.List;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.regex.Pattern;
-import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
 /** docs/guides/monitoring.md has every metric and every alert; -Dottla.golden=update rewrites its tables. */
@@ -32,12 +30,8 @@ class MonitoringPageTest {
   @Test
   void everyMeterInTheSourcesIsInTheTable() throws IOException {
     Set<String> declared = new TreeSet<>();
-    for (String module : List.of("common", "controller-service", "broker-service")) {
-      try (Stream<Path> files = Files.walk(Script.ROOT.resolve(module + "/src/main/java"))) {
-        for (Path file : files.filter(Files::isRegularFile).toList()) {
-          METER.matcher(Files.readString(file)).results().forEach(one -> declared.add(one.group(1).replace('.', '_')));
-        }
-      }
+    for (String source : Modules.sources("src/main").values()) {
+      METER.matcher(source).results().forEach(one -> declared.add(one.group(1).replace('.', '_')));
     }
     Set<String> listed = OwnMetrics.all().keySet();
 

@@ -3,14 +3,12 @@ package io.ottla.deploy;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.io.IOException;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.regex.Pattern;
-import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 
@@ -27,17 +25,8 @@ class SourceRulesTest {
 
   @BeforeAll
   static void readSources() throws IOException {
-    Path root = Path.of(System.getProperty("ottla.root", ".."));
-    try (Stream<Path> modules = Files.list(root)) {
-      for (Path directory : modules.map(module -> module.resolve("src")).filter(Files::isDirectory).toList()) {
-        try (Stream<Path> files = Files.walk(directory)) {
-          for (Path file : files.filter(one -> one.toString().endsWith(".java")).toList()) {
-            SOURCES.put(root.relativize(file), Files.readString(file));
-          }
-        }
-      }
-    }
-    assertThat(SOURCES).isNotEmpty();
+    SOURCES.putAll(Modules.sources("src"));
+    assertThat(SOURCES.keySet()).anyMatch(file -> file.startsWith("modules/engine"));
   }
 
   /** Returns the numbers of the lines that are too long. */

@@ -10,7 +10,7 @@ import io.ottla.broker.http.api.Warnings;
 import io.ottla.broker.http.api.docs.ApiDoc;
 import io.ottla.broker.http.api.docs.ErrorResponse;
 import io.ottla.broker.http.api.docs.ResponseHeader;
-import io.ottla.broker.schema.SchemaAdmin;
+import io.ottla.broker.registry.SchemaAdmin;
 import io.ottla.common.error.ErrorCode;
 import io.ottla.common.metadata.TopicSchema;
 import io.swagger.v3.oas.annotations.Operation;

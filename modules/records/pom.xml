@@ -1,0 +1,20 @@
+<?xml version="1.0" encoding="UTF-8"?>
+<project xmlns="http://maven.apache.org/POM/4.0.0" xmlns:xsi="http://www.w3.org/2001/XMLSchema-instance" xsi:schemaLocation="http://maven.apache.org/POM/4.0.0 https://maven.apache.org/xsd/maven-4.0.0.xsd">
+  <modelVersion>4.0.0</modelVersion>
+  <parent>
+    <groupId>io.ottla</groupId>
+    <artifactId>broker-parent</artifactId>
+    <version>0.3.0</version>
+  </parent>
+  <artifactId>records</artifactId>
+  <name>Ottla :: records</name>
+  <description>Produce and read operations, administration, the schema registry, security, and the coordinators' runtime.</description>
+  <dependencies>
+    <dependency><groupId>io.ottla</groupId><artifactId>schemas</artifactId></dependency>
+    <dependency><groupId>org.springframework.security</groupId><artifactId>spring-security-oauth2-jose</artifactId></dependency>
+    <dependency><groupId>io.ottla</groupId><artifactId>remote</artifactId><scope>test</scope></dependency>
+    <dependency><groupId>io.ottla</groupId><artifactId>engine</artifactId><type>test-jar</type><scope>test</scope></dependency>
+    <dependency><groupId>io.ottla</groupId><artifactId>remote</artifactId><type>test-jar</type><scope>test</scope></dependency>
+    <dependency><groupId>io.ottla</groupId><artifactId>schemas</artifactId><type>test-jar</type><scope>test</scope></dependency>
+  </dependencies>
+</project>

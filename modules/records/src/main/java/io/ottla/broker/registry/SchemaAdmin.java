@@ -1,0 +1,68 @@
+package io.ottla.broker.registry;
+
+import io.ottla.broker.admin.AuthorizedAdmin;
+import io.ottla.broker.schema.CompiledSchema;
+import io.ottla.common.error.ErrorCode;
+import io.ottla.common.metadata.MetadataLevel;
+import io.ottla.common.metadata.TopicImage;
+import io.ottla.common.metadata.TopicSchema;
+import io.ottla.common.security.AclOperation;
+import io.ottla.common.wire.admin.AlterTopicSchemaRequest;
+import io.ottla.common.wire.admin.AlterTopicSchemaResponse;
+import java.util.List;
+
+/** Operations on the JSON Schema of a topic. They need the same permissions as the topic's settings. */
+public final class SchemaAdmin {
+  private final AuthorizedAdmin cluster;
+
+  /**
+   * @param created whether the topic had no schema before
+   * @param warnings sentences about the parts of the document that have no effect
+   */
+  public record Stored(int version, boolean created, List<String> warnings) {}
+
+  public SchemaAdmin(AuthorizedAdmin cluster) {
+    this.cluster = cluster;
+  }
+
+  /** Returns a schema that has a document, or throws SCHEMA_NOT_FOUND. */
+  public TopicSchema describe(String topic) {
+    TopicImage found = topic(AclOperation.DESCRIBE_CONFIGS, topic);
+    if (!found.hasSchema()) {
+      throw ErrorCode.SCHEMA_NOT_FOUND.exception("Topic " + topic + " has no schema.");
+    }
+    return found.schema();
+  }
+
+  /** Throws unless the caller may change the topic's schema and the cluster supports schemas. */
+  public TopicImage requireAlterable(String topic) {
+    TopicImage found = topic(AclOperation.ALTER_CONFIGS, topic);
+    cluster.requireLevel(MetadataLevel.KAFKA_PROTOCOL, "A topic schema");
+    return found;
+  }
+
+  /** Sets a schema. A document that equals the current one as a JSON value changes nothing. */
+  public Stored set(String topic, String document) {
+    String current = requireAlterable(topic).schema().document();
+    CompiledSchema compiled = CompiledSchema.of(document);
+    String feature = compiled.level4Feature();
+    if (feature != null) {
+      cluster.requireLevel(MetadataLevel.RELEASE_0_3, "A schema with " + feature);
+    }
+    List<String> warnings = compiled.warnings(cluster.image().level());
+    boolean same = current != null && CompiledSchema.areEqual(current, document);
+    AlterTopicSchemaResponse set = cluster.administer(new AlterTopicSchemaRequest(topic, same ? current : document));
+    return new Stored(set.version(), set.created(), warnings);
+  }
+
+  public void delete(String topic) {
+    requireAlterable(topic);
+    cluster.administer(new AlterTopicSchemaRequest(topic, null));
+  }
+
+  private TopicImage topic(AclOperation operation, String name) {
+    cluster.requireOnTopic(operation, name);
+    return cluster.image().topic(name)
+        .orElseThrow(() -> ErrorCode.UNKNOWN_TOPIC.exception("Topic " + name + " not found."));
+  }
+}
