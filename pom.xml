@@ -102,14 +102,13 @@
 
     <formatter.config>${maven.multiModuleProjectDirectory}/.mvn/eclipse-formatter.xml</formatter.config>
     <!-- The JUnit tag expressions and simulation seeds of the default build. The profiles override them. -->
-    <rotating.tags>group-1 | group-2 | group-3 | group-4 | group-5 | group-6 | group-7 | group-8 | group-9 | group-10 | group-11 | group-12</rotating.tags>
-    <unit.tags>!(extended | faults | ${rotating.tags})</unit.tags>
+    <slow.tags>faults | containers | quorum | replication | groups | queues | schemas | recovery | security | clients | console | operations</slow.tags>
+    <unit.tags>!(always | ${slow.tags})</unit.tags>
     <it.tags>smoke</it.tags>
     <ottla.sim.seeds>10</ottla.sim.seeds>
     <!-- Whether integration tests create the nodes' AOT caches, which pays off only when many nodes start. -->
     <ottla.cluster.aot>false</ottla.cluster.aot>
     <java.lints>-Xlint:all,-processing,-serial,-classfile,-this-escape</java.lints>
-    <lint.compiler.level>1</lint.compiler.level>
     <!-- A regular expression for the source directories that Error Prone and NullAway skip. -->
     <lint.skipped>none</lint.skipped>
     <argLine/>
@@ -397,16 +396,15 @@
 
   <profiles>
     <profile>
-      <!-- `mvn verify -Pextended` runs every test that no other stage of .ci/run selects. -->
-      <id>extended</id>
+      <!-- `mvn verify -Palways` adds the security cases and one scenario of each Kafka client, as CI does. -->
+      <id>always</id>
       <properties>
-        <unit.tags>extended &amp; !(${rotating.tags})</unit.tags>
-        <it.tags>!(smoke | faults | containers | ${rotating.tags})</it.tags>
-        <ottla.cluster.aot>true</ottla.cluster.aot>
+        <unit.tags>!(${slow.tags})</unit.tags>
+        <it.tags>smoke | always</it.tags>
       </properties>
     </profile>
     <profile>
-      <!-- `mvn verify -Dtag=group-3` runs the unit and integration tests with that tag. -->
+      <!-- `mvn verify -Dtag=queues` runs the unit and integration tests with that tag. -->
       <id>tag</id>
       <activation><property><name>tag</name></property></activation>
       <properties>
@@ -498,7 +496,6 @@
               <artifactId>maven-compiler-plugin</artifactId>
               <configuration>
                 <compilerArgs combine.children="append">
-                  <arg>-J-XX:TieredStopAtLevel=${lint.compiler.level}</arg>
                   <arg>-XDcompilePolicy=simple</arg>
                   <arg>--should-stop=ifError=FLOW</arg>
                   <arg>${java.lints}</arg>

@@ -1,7 +1,9 @@
 # shellcheck shell=bash
 # .ci/run sources this file. Each function installs the missing tools of some stages.
 work=$PWD/.ottla/ci
-PATH=$work/node/bin:$PATH:$work/tools/bin:$work/seaweedfs/bin
+PATH=$work/node/bin:$PATH:$work/tools/bin:$work/seaweedfs/bin:$work/kubectl/bin
+# A test fails instead of being skipped if a program is missing.
+export OTTLA_REQUIRE_TOOLS=1 AWS_EC2_METADATA_DISABLED=true
 
 say() { printf '%s\n' "ci: $*" >&2; }
 
@@ -51,17 +53,12 @@ need_node() {
   (cd cluster-tests/console && npm ci --ignore-scripts --no-audit --no-fund)
 }
 
-need_seaweedfs() {
-  command -v weed >/dev/null || conda_install seaweedfs seaweedfs
-  export REQUIRE_SEAWEEDFS=1 AWS_EC2_METADATA_DISABLED=true
-}
-
-# Installs the programs that the integration tests run. The variables make a test fail instead of being skipped.
+# Installs the programs that the tests run.
 need_test_programs() {
-  local program clients=(kafka java-2.1 java-2.8 mirror-maker spring kafkajs registry-js python kcat sarama)
+  local program
   need_maven
   for program in prometheus jq python3 npm chromium; do need $program; done
-  need_seaweedfs
-  cluster-tests/kafka-clients/install.sh "${clients[@]}"
-  export REQUIRE_CHROMIUM=1 REQUIRED_KAFKA_CLIENTS=${clients[*]}
+  command -v weed >/dev/null || conda_install seaweedfs seaweedfs
+  command -v kubectl >/dev/null || conda_install kubectl kubernetes-client
+  cluster-tests/kafka-clients/install.sh
 }

@@ -19,14 +19,33 @@ concurrency:
   cancel-in-progress: ${{ github.event_name == 'pull_request' }}
 
 jobs:
-  test:
+  # With `all`, each stage and suite is a job of its own. Otherwise, one job runs `.ci/run` without arguments.
+  plan:
     runs-on: ubuntu-24.04
-    timeout-minutes: ${{ inputs.all && 240 || 75 }}
+    timeout-minutes: 5
+    outputs:
+      stages: ${{ inputs.all && steps.list.outputs.stages || '[""]' }}
     steps:
       - uses: actions/checkout@v5
         with:
           persist-credentials: false
-          # The number of commits selects the rotating stage, and the rolling upgrade builds an earlier commit.
+      - id: list
+        run: echo "stages=$(.ci/run --all --list | jq -Rnc '[inputs]')" >> "$GITHUB_OUTPUT"
+
+  test:
+    name: ${{ matrix.stage || 'test' }}
+    needs: plan
+    strategy:
+      fail-fast: false
+      matrix:
+        stage: ${{ fromJSON(needs.plan.outputs.stages) }}
+    runs-on: ubuntu-24.04
+    timeout-minutes: 75
+    steps:
+      - uses: actions/checkout@v5
+        with:
+          persist-credentials: false
+          # The history selects the suite, and the rolling upgrade builds an earlier commit.
           fetch-depth: 0
       - uses: actions/setup-java@v5
         with:
@@ -34,18 +53,18 @@ jobs:
           java-version: "25"
           cache: maven
       - uses: mamba-org/setup-micromamba@v2
-      - run: .ci/run ${{ inputs.all && '--all' || '' }}
+      - run: .ci/run ${{ inputs.all && '--all' || '' }} ${{ matrix.stage }}
       - name: Keep the reports and node logs of a failed run
         if: failure()
         uses: actions/upload-artifact@v4
         with:
-          name: test-reports
+          name: reports-${{ matrix.stage || 'test' }}
           retention-days: 7
           include-hidden-files: true
           path: |
             .ottla/ci/*.log
             .ottla/faults-*/**/*.log
             cluster-tests/target/clusters/**/history.jsonl
-            */target/surefire-reports
+            **/target/surefire-reports
             */target/failsafe-reports
             cluster-tests/target/clusters/**/*.log

@@ -1,4 +1,4 @@
-# Runs `.ci/run --all`: every rotating stage, fresh seeds, the rolling upgrade and the tests of the container image.
+# Runs every stage and suite of `.ci/run --all` as a parallel job, with fresh seeds.
 # Also reports the libraries of the archive that have a known vulnerability.
 name: Nightly
 

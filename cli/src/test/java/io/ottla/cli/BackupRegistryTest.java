@@ -30,7 +30,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /** Backs up a typed topic whose only record has a schema of another subject, and restores it into another cluster. */
-@Tag("extended")
+@Tag("schemas")
 class BackupRegistryTest {
   private static final String C = StubbedServer.CLUSTER;
   /** The prefix of the id 9, and a byte that is not UTF-8. */

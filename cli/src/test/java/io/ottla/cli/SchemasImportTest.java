@@ -130,7 +130,7 @@ class SchemasImportTest {
   }
 
   @Test
-  @Tag("extended")
+  @Tag("schemas")
   void interruptedRunsAreCompletedByTheNext() {
     Outcome outcome;
     int runs = 0;

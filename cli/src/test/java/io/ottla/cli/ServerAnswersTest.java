@@ -131,7 +131,7 @@ class ServerAnswersTest {
   }
 
   @Test
-  @Tag("extended")
+  @Tag("clients")
   void anAnswerThatComesTooLateIsUnknown() {
     produceAnswers(okJson(WRITTEN).withFixedDelay(10_000));
     Outcome outcome = run("a\n", "produce", "t", "--timeout", "1");
@@ -411,7 +411,7 @@ class ServerAnswersTest {
   }
 
   @Test
-  @Tag("extended")
+  @Tag("clients")
   void addVoterThatGetsNoAnswerInTheEndIsUnknownWhateverWasAnsweredBefore() {
     addVoterAnswers(refused("BUSY", "not caught up", 503), LOST);
     Outcome outcome = addVoter("--timeout", SEVERAL_ATTEMPTS);
@@ -421,7 +421,7 @@ class ServerAnswersTest {
 
   /** The request whose answer was lost may have made it a voter; what is refused is the one that repeats it. */
   @Test
-  @Tag("extended")
+  @Tag("clients")
   void addVoterThatIsRefusedAfterALostAnswerIsUnknown() {
     for (ResponseDefinitionBuilder refusal : List.of(refused("BUSY", "not committed yet", 503),
         refused("INVALID_REQUEST", "no majority answers now", 400),

@@ -205,7 +205,7 @@ class TailCommandTest {
   }
 
   @Test
-  @Tag("extended")
+  @Tag("clients")
   void aBrokerThatSendsNoKeepalivesIsReplaced() {
     script.addAll(List.of(open(position("0:0@T")), open(event(0, 0, "0:1@T"))));
     Outcome outcome = tail("--values", "-n", "1", "--timeout", "3");

@@ -43,7 +43,7 @@ import org.junit.jupiter.api.io.TempDir;
  * Alerts fire for what they are there for, on a cluster that is hurt on purpose. They do so as soon as their
  * expressions hold: how long these have to is left out.
  */
-@Tag("group-5")
+@Tag("operations")
 class AlertsIT {
   private static final Duration LIMIT = Duration.ofMinutes(1);
   /** MetadataLag needs more than 1,000 metadata changes, which take about a minute on a slow machine. */

@@ -36,7 +36,7 @@ import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.api.io.TempDir;
 
 /** A backup brings everything back, into a cluster that has lost it. */
-@Tag("group-12")
+@Tag("recovery")
 class BackupIT {
   private static final Duration LIMIT = Duration.ofSeconds(30);
 

@@ -35,7 +35,7 @@ import org.junit.jupiter.api.io.TempDir;
  * same records, the same effective settings and the same next record for each group. Each topic has a history of its
  * own; {@code -Dottla.backup.seed=N} selects others.
  */
-@Tag("group-12")
+@Tag("recovery")
 class BackupPropertyIT {
   private static final long SEED = Long.getLong("ottla.backup.seed", 1);
   private static final int TOPICS = 8;

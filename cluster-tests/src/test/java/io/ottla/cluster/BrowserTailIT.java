@@ -35,7 +35,7 @@ import org.junit.jupiter.api.extension.RegisterExtension;
  * A page in headless Chromium tails a topic at each of three brokers, with nothing but the reconnection of
  * {@code EventSource}. The page posts the text that it displays back to the test.
  */
-@Tag("group-7")
+@Tag("console")
 class BrowserTailIT {
   private static final String TOPIC = "orders";
   private static final int PARTITIONS = 3;

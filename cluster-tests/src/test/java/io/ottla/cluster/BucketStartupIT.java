@@ -21,7 +21,7 @@ import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.api.io.TempDir;
 
 /** A broker starts and accepts records whatever the bucket does, and needs no SDK without a bucket. */
-@Tag("group-11")
+@Tag("recovery")
 class BucketStartupIT {
   private static final Duration LIMIT = Duration.ofSeconds(60);
 

@@ -48,7 +48,7 @@ import org.springframework.http.MediaType;
 import reactor.netty.resources.LoopResources;
 
 /** A controller takes no registration and no vote of a node that shows another one's certificate. */
-@Tag("group-1")
+@Tag("security")
 class CertifiedNodesTest {
   private static final Duration PATIENCE = Duration.ofSeconds(30);
 

@@ -21,7 +21,7 @@ import org.junit.jupiter.api.extension.RegisterExtension;
  * A leader's wall clock jumps by more than {@code retention.ms}, back and ahead: writes go on, and nothing young is
  * deleted (P47).
  */
-@Tag("group-2")
+@Tag("replication")
 class ClockIT {
   private static final String TOPIC = "young-and-old";
   private static final Duration JUMP = Duration.ofDays(8);

@@ -26,7 +26,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** One restore reads checkpoints and backups, so a checkpoint must have everything that {@code ottla backup} writes. */
-@Tag("group-11")
+@Tag("recovery")
 class ClusterCheckpointIT {
   private static final Duration LIMIT = Duration.ofSeconds(30);
   private static final String HEADER_VALUE = "header-value-of-the-receiver";

@@ -31,7 +31,7 @@ import org.junit.jupiter.api.io.TempDir;
  * A topic's schema on three brokers with a real quorum. The test uses the gateways that serve the REST API, and never
  * waits between a change of the schema and the next produce request.
  */
-@Tag("extended")
+@Tag("schemas")
 class ClusterSchemaTest {
   private static final String TOPIC = "t";
   private static final int LEADER = 101;

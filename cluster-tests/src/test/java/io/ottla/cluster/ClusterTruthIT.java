@@ -26,7 +26,7 @@ import org.junit.jupiter.api.extension.RegisterExtension;
  * Whichever broker is asked, and whatever just happened to it, its answer is what the cluster is like now. Everything
  * over the client API.
  */
-@Tag("group-8")
+@Tag("replication")
 class ClusterTruthIT {
   private static final Duration CALL = Duration.ofSeconds(15);
   private static final Duration RECOVERY = Duration.ofMinutes(1);

@@ -28,7 +28,7 @@ import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Kills the only broker that {@code ottla produce} and {@code ottla tail} were given, while both are using it. */
-@Tag("group-4")
+@Tag("clients")
 class CommandLineFailoverIT {
   /** With more than 64 partitions, the records of a tail have no ids, and a resumed tail repeats some of them. */
   private static final int PARTITIONS = 65;

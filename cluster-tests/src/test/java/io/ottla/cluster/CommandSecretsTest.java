@@ -30,7 +30,7 @@ import org.springframework.boot.ssl.pem.PemSslStoreBundle;
 import org.springframework.boot.ssl.pem.PemSslStoreDetails;
 
 /** The command line speaks to nodes that answer only those who know a secret. */
-@Tag("extended")
+@Tag("security")
 class CommandSecretsTest {
   private static final Duration PATIENCE = Duration.ofSeconds(20);
 

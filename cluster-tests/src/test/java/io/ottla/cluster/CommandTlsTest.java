@@ -24,7 +24,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** How the CLI connects to brokers: client certificates, the connect timeout, and errors. */
-@Tag("extended")
+@Tag("security")
 class CommandTlsTest {
   private static final InetAddress LOOPBACK = InetAddress.ofLiteral("127.0.0.1");
 

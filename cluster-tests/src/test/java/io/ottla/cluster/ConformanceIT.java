@@ -45,12 +45,14 @@ class ConformanceIT {
 
   @ParameterizedTest(name = "{0}")
   @MethodSource("scenarios")
+  @Tag("clients")
   void strimzi(Scenario scenario) throws Exception {
     run(scenario, Dialect.STRIMZI);
   }
 
   @ParameterizedTest(name = "{0}")
   @MethodSource("scenarios")
+  @Tag("clients")
   void redpanda(Scenario scenario) throws Exception {
     run(scenario, Dialect.REDPANDA);
   }

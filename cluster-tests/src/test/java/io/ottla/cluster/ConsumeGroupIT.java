@@ -31,7 +31,7 @@ import org.junit.jupiter.api.io.TempDir;
  * {@code ottla consume --group} while one broker after the other is killed: nothing is missing, and what was printed is
  * committed.
  */
-@Tag("group-4")
+@Tag("groups")
 class ConsumeGroupIT {
   private static final String TOPIC = "orders";
   private static final int PARTITIONS = 6;

@@ -37,7 +37,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** A consumer polls through whichever broker is there, while its group's coordinator leaves and comes back. */
-@Tag("group-2")
+@Tag("groups")
 class ConsumerFailoverTest {
   private static final String GROUP = "readers";
   private static final String MEMBER = "reader";

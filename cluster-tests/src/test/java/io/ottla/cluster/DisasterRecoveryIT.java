@@ -35,7 +35,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Follows the guide to disaster recovery: a drill while the source runs, and then the loss of all its machines. */
-@Tag("group-11")
+@Tag("recovery")
 class DisasterRecoveryIT {
   private static final Duration LIMIT = Duration.ofSeconds(60);
   private static final String APP = "words";

@@ -41,7 +41,7 @@ import org.junit.jupiter.api.extension.RegisterExtension;
  * offline or is refused, all the rest serves on, and what was lost is filled again from the others (P43, P44, P45).
  * Nothing acknowledged is missing afterwards.
  */
-@Tag("group-3")
+@Tag("replication")
 class FailingDisksIT {
   private static final String FIRST = "data";
   private static final String SECOND = "data-2";

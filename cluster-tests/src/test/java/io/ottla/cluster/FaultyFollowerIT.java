@@ -19,7 +19,7 @@ import org.junit.jupiter.api.extension.RegisterExtension;
 /**
  * A follower that is slow, hangs or has no room delays the partitions that it holds, and no other of the same leader.
  */
-@Tag("group-2")
+@Tag("replication")
 class FaultyFollowerIT {
   private static final String BESIDE = "beside";
   private static final String SHARED = "shared";

@@ -57,19 +57,19 @@ class FirstCommandsIT {
   }
 
   @Test
-  @Tag("group-10")
+  @Tag("operations")
   void theManualsCommandsWorkInTheirOrderAndAnswerWhatItShows() throws Exception {
     follow(PAGES, "");
   }
 
   @Test
-  @Tag("group-5")
+  @Tag("security")
   void theSecurityWalkThroughTurnsAnOpenClusterIntoASecuredOne() throws Exception {
     follow(List.of("docs/guides/securing-a-cluster.md"), " --controllers 1 --brokers 2");
   }
 
   @Test
-  @Tag("group-5")
+  @Tag("operations")
   void theTutorialLosesNoRecordWhenALeaderIsKilled() throws Exception {
     follow(List.of("docs/getting-started/tutorial.md"), "");
   }

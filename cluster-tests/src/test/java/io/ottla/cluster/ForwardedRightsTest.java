@@ -51,7 +51,7 @@ import org.slf4j.LoggerFactory;
  * What a client may do is decided again where it happens, in its own name: here the brokers that it talks to let
  * everything pass.
  */
-@Tag("group-1")
+@Tag("security")
 class ForwardedRightsTest {
   private static final Caller ALICE = Caller.user("alice", "10.0.0.1");
   private static final Caller BOB = Caller.user("bob", "10.0.0.2");

@@ -40,7 +40,7 @@ import org.junit.jupiter.api.io.TempDir;
  * Brokers against a real quorum, all in one JVM: replication, hand-over on an orderly stop, and the way back into the
  * ISR.
  */
-@Tag("group-10")
+@Tag("replication")
 class InProcessClusterTest {
   private static final int TIMEOUT_MS = 20_000;
 

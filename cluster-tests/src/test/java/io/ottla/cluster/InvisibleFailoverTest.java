@@ -42,7 +42,7 @@ import org.junit.jupiter.api.io.TempDir;
  * Clients write through a broker that stays while the partition's leader leaves and comes back: they see latency, and
  * no record is there twice (P36 to P38, I34, I36). Producer ids come from a real quorum, batches go over real sockets.
  */
-@Tag("group-2")
+@Tag("replication")
 class InvisibleFailoverTest {
   private static final int GATEWAY = 103;
   private static final int CLIENTS = 4;

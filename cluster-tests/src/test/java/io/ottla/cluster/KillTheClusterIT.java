@@ -25,7 +25,7 @@ import org.junit.jupiter.api.io.TempDir;
  * Nodes die by SIGKILL under load, at last all at once; what was acknowledged is there, in order, on every replica
  * (I13, I33, I34, I35, I37, I38, I40, I41, I42). {@code -Dottla.cluster.seed=N} chooses another course.
  */
-@Tag("group-1")
+@Tag("replication")
 class KillTheClusterIT {
   private static final String TOPIC = "orders";
   private static final int PARTITIONS = 6;

@@ -31,7 +31,7 @@ import org.springframework.util.FileSystemUtils;
  * Follows the guide for installing on machines, from the archive. Each machine is a directory and a loopback address.
  * The test creates no user, and starts the units itself, with the command and the variables that the unit file defines.
  */
-@Tag("group-7")
+@Tag("operations")
 @EnabledOnOs(OS.LINUX)
 class MachinesGuideIT {
   private static final Pattern PORT = Pattern.compile("(?<=[:=])(8082|909[0-4])\\b");

@@ -22,7 +22,7 @@ import org.junit.jupiter.api.extension.RegisterExtension;
  * A controller that cannot reach a majority acknowledges no metadata write (I10, I11), whether it led or followed. The
  * others are stopped with their connections open, so that nothing but missing answers tells it.
  */
-@Tag("group-1")
+@Tag("quorum")
 class MinorityIT {
   private static final int PARTITIONS = 4;
   private static final Duration CALL = Duration.ofSeconds(4);

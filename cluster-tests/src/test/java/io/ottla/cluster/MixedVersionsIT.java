@@ -23,7 +23,7 @@ import org.junit.jupiter.api.extension.RegisterExtension;
  * that it does not know the records of SCRAM credentials: they are written only after every node has been replaced and
  * the level was raised.
  */
-@Tag("group-12")
+@Tag("quorum")
 class MixedVersionsIT {
   private static final String OLDER = "-Dottla.metadata.level.newest=2";
   private static final int NEWEST = MetadataLevel.SUPPORTED.max();

@@ -27,6 +27,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** Every panel of the dashboard has data of a cluster that is used, and no alert fires for one that is well. */
 @Tag(Fixture.TAG)
+@Tag("operations")
 class MonitoringIT {
   private static final Path MONITORING = ClusterHarness.projectRoot().resolve("monitoring");
   private static final String TOPIC = "monitored";

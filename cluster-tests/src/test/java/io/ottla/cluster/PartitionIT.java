@@ -37,7 +37,7 @@ import org.junit.jupiter.api.extension.RegisterExtension;
  * <p>
  * {@code -Dottla.partition.seed=N} chooses other faults in the last test and other followers in the others.
  */
-@Tag("group-2")
+@Tag("quorum")
 class PartitionIT {
   private static final int PARTITIONS = 4;
   /** Multiplies the timeouts and the faults' durations, so that a busy machine does not look like a broken network. */

@@ -36,7 +36,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Partitions that move between real brokers under writes, and a broker that is emptied and let go (M32, M33). */
-@Tag("group-2")
+@Tag("replication")
 class PartitionReassignmentTest {
   @TempDir
   private Path root;

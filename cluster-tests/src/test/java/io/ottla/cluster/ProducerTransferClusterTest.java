@@ -20,7 +20,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Real brokers transfer the state of the producers whose batches were deleted before a partition was reassigned. */
-@Tag("group-2")
+@Tag("replication")
 class ProducerTransferClusterTest {
   @TempDir
   private Path root;

@@ -23,6 +23,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** Runs the manual's queue workers and webhook receiver against a node. Only ports and names are changed. */
 @Tag(Fixture.TAG)
+@Tag("queues")
 class QueueExamplesIT {
   private static final String WORKERS = "docs/guides/queue-workers.md";
   private static final String WEBHOOKS = "docs/reference/webhooks.md";

@@ -38,7 +38,7 @@ import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.api.io.TempDir;
 
 /** A secured cluster loses two controllers, and later all three. Both times, the manual's commands recover it. */
-@Tag("group-7")
+@Tag("quorum")
 class QuorumRecoveryIT {
   private static final Duration LIMIT = Duration.ofMinutes(2);
   private static final Duration CALL = Duration.ofSeconds(20);

@@ -35,6 +35,7 @@ import org.junit.jupiter.api.io.TempDir;
  * order per key.
  */
 @Tag(Fixture.TAG)
+@Tag("clients")
 class RealInputIT {
   private static final int PARTITIONS = 6;
   private static final int REPLICAS = 3;

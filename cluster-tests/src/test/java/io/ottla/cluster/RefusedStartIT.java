@@ -19,7 +19,7 @@ import org.junit.jupiter.api.io.TempDir;
 /**
  * A node that cannot start says why in one line, also when it is Spring Boot that cannot go on, and ends with status 1.
  */
-@Tag("group-1")
+@Tag("operations")
 class RefusedStartIT {
   private static final int LIMIT_SECONDS = 60;
 

@@ -22,7 +22,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
 /** The schema registry on three controllers and three brokers, with the heaps of a local cluster. */
-@Tag("group-3")
+@Tag("schemas")
 class RegistryFailoverIT {
   private static final Duration CALL = Duration.ofSeconds(30);
   private static final Duration STEP = Duration.ofMinutes(2);

@@ -43,7 +43,7 @@ import org.junit.jupiter.api.extension.RegisterExtension;
  *
  * <p>{@code -Dottla.restart.seed=N} draws other cells, {@code -Dottla.restart.minutes=N} more of them.
  */
-@Tag("group-3")
+@Tag("replication")
 class RestartOrderIT {
   private static final Duration STEP = Duration.ofMinutes(2);
   private static final Duration START = Duration.ofMinutes(5);

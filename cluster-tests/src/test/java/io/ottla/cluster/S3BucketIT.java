@@ -29,7 +29,7 @@ import software.amazon.awssdk.services.s3.S3Client;
 import software.amazon.awssdk.services.s3.model.MultipartUpload;
 
 /** The S3 adapter against a real server. {@code S3FaultsTest} covers the responses that this server does not send. */
-@Tag("group-11")
+@Tag("recovery")
 class S3BucketIT extends BucketContract {
   private static final Content CONTENT = Content.of(new byte[100]);
 

@@ -18,7 +18,7 @@ import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.api.io.TempDir;
 
 /** The CLI with a real registry: a typed topic's records are written as JSON, backed up, restored and read. */
-@Tag("group-3")
+@Tag("schemas")
 class SchemaCommandsIT {
   private static final String ORDER = """
       {"type":"record","name":"Order","fields":[{"name":"id","type":"long"}%s]}""";

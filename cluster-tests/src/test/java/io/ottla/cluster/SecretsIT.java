@@ -38,7 +38,7 @@ import org.junit.jupiter.api.extension.RegisterExtension;
  * A cluster that runs open gets secrets and TLS between its nodes, then new secrets, while clients write: no record
  * fails, and new secrets cost no election.
  */
-@Tag("group-12")
+@Tag("security")
 class SecretsIT {
   private static final Duration CALL = Duration.ofSeconds(20);
   private static final Duration STEP = Duration.ofMinutes(3);

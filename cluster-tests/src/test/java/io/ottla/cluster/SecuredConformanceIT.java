@@ -32,6 +32,7 @@ import org.junit.jupiter.params.provider.MethodSource;
  * anonymous super user.
  */
 @Tag(Fixture.TAG)
+@Tag("security")
 class SecuredConformanceIT {
   private static final String PASSWORD = "correct horse battery";
   private static final String RECORDS = "application/vnd.kafka.json.v2+json";

@@ -51,7 +51,7 @@ import org.junit.jupiter.api.io.TempDir;
  * Every kind of reader gets the records that have left the only replica's disk, through either broker. The readers
  * start while the bucket is down, so each of them must continue at the first record afterwards.
  */
-@Tag("group-11")
+@Tag("recovery")
 class TieredReadIT {
   private static final Duration LIMIT = Duration.ofMinutes(2);
   private static final TopicPartition PARTITION = new TopicPartition("old", 0);

@@ -40,7 +40,7 @@ import org.junit.jupiter.api.extension.RegisterExtension;
  * Settings of topics are in force. One that an earlier version committed and no log can apply stops no node: nodes
  * start and serve with it, say so, and the command line replaces it (M7).
  */
-@Tag("group-1")
+@Tag("operations")
 class TopicSettingsIT {
   private static final String TOPIC = "orders";
   private static final Duration LIMIT = Duration.ofSeconds(60);

@@ -26,6 +26,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** The command line reads and backs up a topic with transactions, through its leader and through other brokers. */
 @Tag(Fixture.TAG)
+@Tag("groups")
 class TransactionalReadersIT {
   @RegisterExtension
   static final Fixture FIXTURE = Fixture.OPEN;

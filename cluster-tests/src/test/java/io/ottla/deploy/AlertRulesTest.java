@@ -19,7 +19,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Alerts and dashboard ask for metrics that there are, and each alert has a test of its own. */
-@Tag("extended")
+@Tag("operations")
 class AlertRulesTest {
   private static final Pattern OWN = Pattern.compile("\\bottla_[a-z_]+");
   private static final Pattern OF_HISTOGRAM = Pattern.compile("_(bucket|count|sum|max)$");

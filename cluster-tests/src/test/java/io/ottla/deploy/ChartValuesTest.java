@@ -30,7 +30,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 
 /** How the chart's values, from a file or from {@code --set}, reach the pods. */
 @EnabledIf("io.ottla.deploy.Rendering#toolsAreThere")
-@Tag("extended")
+@Tag("operations")
 class ChartValuesTest {
   @TempDir
   private Path directory = Path.of(".");

@@ -2,36 +2,110 @@ package io.ottla.deploy;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.ottla.deploy.DeclaredTests.Declared;
+import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.regex.MatchResult;
-import java.util.regex.Pattern;
+import java.util.Set;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Checks that a tag cannot take a test out of CI. */
+/** Checks that neither a tag, a name nor a module can take a test out of CI. */
 class CiStagesTest {
-  @Test
-  void everyTagThatMavenExcludesHasAStage(@TempDir Path directory) throws Exception {
-    List<String> tags = Pattern.compile("(?<=\\.tags>)[^<\\n]*")
-        .matcher(Files.readString(Script.ROOT.resolve("pom.xml"))).results().map(MatchResult::group)
-        .flatMap(expression -> Stream.of(expression.replaceAll("\\$\\{.*?}|\\w+\\(\\)|&amp;", "").split("[^\\w-]+")))
-        .filter(tag -> !List.of("", "smoke", "simulation").contains(tag)).toList(); // `mvn verify` runs these two
-    String help = Script.run(directory, Map.of(), ".ci/run", "--help").output();
+  /** The tags that do not move a test to another stage. */
+  private static final Set<String> LABELS = Set.of("simulation", "tomcat", "Fixture.TAG");
+  private static final List<Declared> TESTS = new ArrayList<>();
+  private static final List<String> STAGE_TAGS = new ArrayList<>(List.of("faults", "containers"));
 
-    assertThat(tags).contains("faults", "group-1").isSubsetOf(help.substring(help.indexOf("Stages:")).split("\\s+"));
+  @BeforeAll
+  static void readTests() throws IOException {
+    TESTS.addAll(DeclaredTests.in(Modules.sources("src/test")));
+    STAGE_TAGS.addAll(table(".ci/suites").keySet());
+    STAGE_TAGS.remove("simulations");
+  }
+
+  private static Map<String, List<String>> table(String file) throws IOException {
+    Map<String, List<String>> rows = new LinkedHashMap<>();
+    Files.readAllLines(Script.ROOT.resolve(file)).stream().filter(line -> !line.startsWith("#"))
+        .map(line -> List.of(line.split(" +"))).forEach(row -> rows.put(row.getFirst(), row.subList(1, row.size())));
+    return rows;
+  }
+
+  /** Returns the one stage or suite that runs the test, or {@code none}. */
+  private static String stageOf(Declared test) throws IOException {
+    String tag = String.join(" ", test.tags().stream().filter(one -> !LABELS.contains(one)).toList());
+    if (test.isInherited()) {
+      // .ci/run finds a tag only in the file of the class that runs.
+      return tag.isEmpty() && !test.tags().contains("simulation") ? "inherited" : "none";
+    }
+    boolean mavenRunsIt = test.type().endsWith("Test") || (test.type().endsWith("IT") && !tag.isEmpty()
+        && Modules.pomOf(test.module()).contains("maven-failsafe-plugin"));
+    if (mavenRunsIt && Set.of("", "smoke", "always").contains(tag)) {
+      return "tests";
+    }
+    return mavenRunsIt && STAGE_TAGS.contains(tag) ? tag : "none";
+  }
+
+  @Test
+  void everyTestBelongsToOneStageOrSuite() {
+    assertThat(TESTS).hasSizeGreaterThan(5_000).allSatisfy(
+        test -> assertThat(stageOf(test)).as("the stage; see Test tags in CONTRIBUTING.md").isNotEqualTo("none"));
   }
 
   @ParameterizedTest
-  @ValueSource(strings = {"cluster/faults/FaultInjectionIT", "cluster/GreedyClientsIT", "cluster/ExtremeRequestsIT",
-      "cluster/NoDescriptorsIT", "sim/quorum/InjectedBugTest", "sim/cluster/InjectedClusterBugTest"})
-  void aSafetyTestNeverRotates(String test) {
-    assertThat(Script.ROOT.resolve("cluster-tests/src/test/java/io/ottla/" + test + ".java")).content()
-        .doesNotContain("@Tag(\"group-", "@Tag(\"extended", "@Tag(\"containers");
+  @CsvSource(textBlock = """
+      cluster-tests,  class ATest,          '',            tests
+      cluster-tests,  class AIT,            queues,        queues
+      cluster-tests,  class AIT,            '',            none
+      cluster-tests,  class ATest,          queue,         none
+      cluster-tests,  class ATest,          queues groups, none
+      cluster-tests,  class ACheck,         '',            none
+      cluster-tests,  abstract class ATest, queues,        none
+      modules/queues, class AIT,            queues,        none
+      """)
+  void theModuleTheNameAndTheTagsDetermineTheStage(String module, String type, String tags, String stage)
+      throws IOException {
+    String source = type + " { @Test " + tags.replaceAll("\\w+", "@Tag(\"$0\")") + " void works() {} }";
+
+    assertThat(stageOf(DeclaredTests.in(Map.of(Path.of(module, "src/A.java"), source)).getFirst())).isEqualTo(stage);
+  }
+
+  @Test
+  void mavenLeavesOutExactlyTheTagsThatHaveAStage() throws IOException {
+    assertThat(Modules.pomOf(".")).contains("<slow.tags>" + String.join(" | ", STAGE_TAGS) + "</slow.tags>");
+    assertThat(TESTS.stream().flatMap(test -> test.tags().stream()).distinct()).containsAll(STAGE_TAGS);
+  }
+
+  @Test
+  void everySuiteHasARecordAndCoversPathsThatExist() throws IOException {
+    Map<String, List<String>> suites = table(".ci/suites");
+
+    assertThat(table(".ci/passed").keySet()).containsAll(suites.keySet());
+    assertThat(suites.values().stream().flatMap(List::stream).map(Script.ROOT::resolve)).allMatch(Files::exists);
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"", "modules"})
+  void everyDirectoryWithSourcesIsAModuleOfTheBuild(String parent) throws IOException {
+    try (Stream<Path> directories = Files.list(Script.ROOT.resolve(parent))) {
+      assertThat(directories.filter(one -> Files.isDirectory(one.resolve("src")))
+          .map(one -> Script.ROOT.relativize(one).toString())).isSubsetOf(Modules.all());
+    }
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"FaultInjectionIT", "GreedyClientsIT", "ExtremeRequestsIT", "NoDescriptorsIT",
+      "InjectedBugTest", "InjectedClusterBugTest", "SecurityCasesTest", "ClientTlsTest", ".*AccessApiTest"})
+  void aSafetyTestRunsEveryTime(String name) {
+    assertThat(TESTS).filteredOn(test -> test.type().matches(name)).isNotEmpty()
+        .allSatisfy(test -> assertThat(stageOf(test)).isIn("tests", "faults"));
   }
 }

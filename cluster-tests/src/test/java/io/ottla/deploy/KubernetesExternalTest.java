@@ -25,7 +25,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** Access for Kafka clients outside Kubernetes: the chart's value kafkaExternal, and the component kafka-external. */
 @EnabledIf("io.ottla.deploy.Rendering#toolsAreThere")
-@Tag("extended")
+@Tag("operations")
 class KubernetesExternalTest {
   static final String TEMPLATE = "ottla/external-template";
   private static final String POD = "statefulset.kubernetes.io/pod-name";

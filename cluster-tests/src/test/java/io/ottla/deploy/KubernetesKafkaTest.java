@@ -16,7 +16,7 @@ import org.junit.jupiter.params.provider.MethodSource;
 
 /** Which Kubernetes deployments serve the Kafka protocol, and at which addresses. */
 @EnabledIf("io.ottla.deploy.Rendering#toolsAreThere")
-@Tag("extended")
+@Tag("operations")
 class KubernetesKafkaTest {
   static Stream<Rendering> withKafka() {
     return Rendering.pairs().stream().filter(pair -> !pair.toString().equals("k8s/overlays/production"))

@@ -35,7 +35,7 @@ import org.junit.jupiter.params.provider.MethodSource;
 
 /** What everything that is applied to Kubernetes must keep to, whichever overlay or chart made it. */
 @EnabledIf("io.ottla.deploy.Rendering#toolsAreThere")
-@Tag("extended")
+@Tag("operations")
 class KubernetesManifestTest {
   private static final int CLIENT = 8082;
   private static final int INTERNAL = 9090;

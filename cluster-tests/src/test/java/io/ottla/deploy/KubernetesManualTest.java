@@ -24,7 +24,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 
 /** Renders the Kubernetes examples of docs/guides/kubernetes.md, and compares its figures with the manifests. */
 @EnabledIf("io.ottla.deploy.Rendering#toolsAreThere")
-@Tag("extended")
+@Tag("operations")
 class KubernetesManualTest {
   private static final long GIB = 1L << 30;
 

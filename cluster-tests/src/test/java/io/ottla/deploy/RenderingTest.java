@@ -26,7 +26,7 @@ import org.junit.jupiter.params.provider.MethodSource;
 
 /** Overlays and chart give the same objects, and the oldest Kubernetes that they are for knows every field of them. */
 @EnabledIf("io.ottla.deploy.Rendering#toolsAreThere")
-@Tag("extended")
+@Tag("operations")
 class RenderingTest {
   static List<Rendering.Pair> pairs() {
     return Rendering.pairs();

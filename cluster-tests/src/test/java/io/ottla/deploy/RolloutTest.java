@@ -22,7 +22,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 /** {@code k8s/rollout} with a real {@code kubectl}, but for the command that runs in a pod. */
 @EnabledIf("kubectlIsInstalled")
 @Execution(ExecutionMode.CONCURRENT)
-@Tag("group-4")
+@Tag("operations")
 class RolloutTest {
   private static final Path KUBECTL = Path.of("/usr/bin/kubectl");
   @TempDir

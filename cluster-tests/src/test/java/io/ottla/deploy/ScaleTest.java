@@ -18,7 +18,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /** {@code k8s/scale}: what it does in which order, with a {@code kubectl} that writes it down. */
-@Tag("group-4")
+@Tag("operations")
 class ScaleTest {
   private static final String KUBECTL = """
       #!/bin/bash

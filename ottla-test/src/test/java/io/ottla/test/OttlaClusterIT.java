@@ -20,6 +20,7 @@ import org.junit.jupiter.api.Timeout;
 
 /** Runs real nodes from the packaged {@code ottla-server}. */
 @Timeout(300)
+@Tag("clients")
 class OttlaClusterIT {
   /** Returns the nodes that run in the cluster with this log directory. */
   private static List<ProcessHandle> nodes(Path logDirectory) {
@@ -47,7 +48,6 @@ class OttlaClusterIT {
   }
 
   @Test
-  @Tag("group-8")
   void threeBrokersKeepTheirRecordsWhenTheLeaderIsKilledAndRestarted() throws Exception {
     try (OttlaCluster cluster = OttlaCluster.threeBrokers().start();
         Admin admin = Admin.create(Map.of("bootstrap.servers", cluster.bootstrapServers()))) {
@@ -70,7 +70,6 @@ class OttlaClusterIT {
   }
 
   @Test
-  @Tag("group-8")
   void anInvalidSettingFailsTheStartWithTheNodesMessage() {
     assertThatThrownBy(OttlaCluster.singleNode().withSetting("durability", "sometimes")::start)
         .hasMessageContainingAll("Ottla did not start: node 1 exited", "durability", "sometimes");
@@ -88,7 +87,6 @@ class OttlaClusterIT {
   }
 
   @Test
-  @Tag("group-8")
   void nothingRemainsAfterTheTestJvmIsKilled() throws Exception {
     Process owner = Jvm.start(Owner.class, "");
     try {

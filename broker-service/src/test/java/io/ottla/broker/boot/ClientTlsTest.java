@@ -45,7 +45,7 @@ import org.springframework.boot.web.server.WebServer;
 import org.springframework.context.ConfigurableApplicationContext;
 
 @Tag("tomcat")
-@Tag("group-9")
+@Tag("always")
 class ClientTlsTest {
   private static final Listener LISTENER = new Listener(Listener.CLIENT, "127.0.0.1", 0);
 

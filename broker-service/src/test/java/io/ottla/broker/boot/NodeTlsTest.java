@@ -71,7 +71,7 @@ import reactor.netty.resources.LoopResources;
 
 /** Nodes that show each other certificates, by requests and on the stream between brokers. */
 @Tag("tomcat")
-@Tag("group-9")
+@Tag("security")
 class NodeTlsTest {
   private static final Duration PATIENCE = Duration.ofSeconds(20);
   private static final int ECHO = 1;

@@ -28,7 +28,7 @@ import org.junit.jupiter.api.io.TempDir;
  * have expired, both nodes hold the same live data, so the old node may not use more disk space or heap than the young
  * one, nor read more at a restart. The tolerances do not depend on N, which {@code -Dottla.ageing.operations} sets.
  */
-@Tag("group-2")
+@Tag("groups")
 class AgeingIT {
   private static final int OPERATIONS = Integer.getInteger("ottla.ageing.operations", 20);
   private static final Duration EXPIRY = Duration.ofMinutes(2);

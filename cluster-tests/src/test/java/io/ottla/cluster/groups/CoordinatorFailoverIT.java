@@ -20,7 +20,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
 /** A consumer continues after its coordinator is killed, without an error and without waiting for a timeout. */
-@Tag("group-4")
+@Tag("groups")
 class CoordinatorFailoverIT {
   private static final String TOPIC = "orders";
   private static final String GROUP = "readers";

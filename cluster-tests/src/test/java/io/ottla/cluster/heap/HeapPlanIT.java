@@ -24,7 +24,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
 /** Fills every kind of state on one small broker, which must keep serving and must restart with that state. */
-@Tag("group-7")
+@Tag("groups")
 class HeapPlanIT {
   private static final Duration LIMIT = Duration.ofMinutes(2);
   private static final Set<HeapShare> FILLED = EnumSet.complementOf(EnumSet.of(HeapShare.COMPACTION));

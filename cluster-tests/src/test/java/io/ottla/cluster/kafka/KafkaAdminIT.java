@@ -66,6 +66,7 @@ import org.junit.jupiter.api.extension.RegisterExtension;
 
 /** Administers a cluster with Kafka's Java admin client. */
 @Tag(Fixture.TAG)
+@Tag("clients")
 class KafkaAdminIT {
   @RegisterExtension
   static final KafkaTarget TARGET = new KafkaTarget(Fixture.SINGLE);

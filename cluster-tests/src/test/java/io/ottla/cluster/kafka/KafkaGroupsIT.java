@@ -57,6 +57,7 @@ import org.junit.jupiter.api.extension.RegisterExtension;
 
 /** Java consumers in groups of each protocol. One thread polls them all, so it sees any two owners of a partition. */
 @Tag(Fixture.TAG)
+@Tag("groups")
 class KafkaGroupsIT {
   private static final int PARTITIONS = 4;
   private static final Map<String, Object> EAGER = Map.of("group.protocol", "classic", "heartbeat.interval.ms", 200,

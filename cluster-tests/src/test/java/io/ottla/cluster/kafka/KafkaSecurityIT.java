@@ -63,7 +63,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
 /** Kafka's Java client on a node with TLS, all authentication mechanisms, ACLs and quotas. */
-@Tag("group-9")
+@Tag("security")
 class KafkaSecurityIT {
   private static final String PASSWORD = "correct horse battery";
   private static final String ISSUER = "https://issuer.test";

@@ -32,7 +32,7 @@ import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Real clients read from the follower on broker 2, while broker 1 leads. Each broker has its own rack. */
-@Tag("group-7")
+@Tag("replication")
 @Timeout(300)
 class NearestReplicaIT {
   private static final Duration LIMIT = Duration.ofMinutes(1);

@@ -50,6 +50,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 /** Kafka's Java producer and a consumer with assigned partitions. */
 @Timeout(180)
 @Tag(Fixture.TAG)
+@Tag("clients")
 class RecordsIT {
   @RegisterExtension
   static final KafkaTarget TARGET = new KafkaTarget(Fixture.SINGLE);

@@ -36,7 +36,7 @@ import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Kafka clients authenticate with SCRAM. The command line acts as the anonymous super user. */
-@Tag("group-9")
+@Tag("security")
 class ScramIT {
   private static final ScramMechanism SHA_256 = ScramMechanism.SCRAM_SHA_256;
   private static final ScramMechanism SHA_512 = ScramMechanism.SCRAM_SHA_512;

@@ -30,7 +30,7 @@ import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Moves Kafka clients to TLS with the two rolling restarts of docs/reference/security.md#tls. */
-@Tag("group-4")
+@Tag("security")
 class TlsMigrationIT {
   private static final String TOPIC = "orders";
   private static final int PARTITIONS = 3;

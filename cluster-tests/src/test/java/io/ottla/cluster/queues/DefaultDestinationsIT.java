@@ -19,6 +19,7 @@ import org.junit.jupiter.api.extension.RegisterExtension;
 
 /** Push subscriptions on a cluster without {@code webhook.allowed.destinations}. */
 @Tag(Fixture.TAG)
+@Tag("queues")
 class DefaultDestinationsIT {
   private static final Duration LIMIT = Duration.ofMinutes(1);
 

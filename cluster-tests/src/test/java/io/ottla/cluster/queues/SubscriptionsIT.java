@@ -55,7 +55,7 @@ import org.junit.jupiter.api.extension.RegisterExtension;
  * and a request target of the same name.
  */
 @TestMethodOrder(MethodOrderer.OrderAnnotation.class)
-@Tag("group-7")
+@Tag("queues")
 class SubscriptionsIT {
   private static final Duration PATIENCE = Duration.ofMinutes(1);
   private static final String PASSWORD = "changeit";

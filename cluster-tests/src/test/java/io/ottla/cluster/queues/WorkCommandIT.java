@@ -26,6 +26,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** Runs {@code ottla work} as a process against one node. */
 @Tag(Fixture.TAG)
+@Tag("queues")
 class WorkCommandIT {
   private static final Duration LIMIT = Duration.ofMinutes(2);
 

@@ -76,7 +76,7 @@ class CertificateExpiryTest {
   }
 
   @Tag("tomcat")
-  @Tag("extended")
+  @Tag("security")
   @ParameterizedTest
   @ValueSource(booleans = {true, false})
   void aNodeStopsExchangingRequestsWithAPeerWhoseCertificateHasExpired(boolean serverNotices) throws Exception {

@@ -42,7 +42,7 @@ import reactor.netty.resources.LoopResources;
 
 /** Who is answered on the internal listener, and whom a node calls, over real sockets. */
 @Tag("tomcat")
-@Tag("extended")
+@Tag("security")
 class NodeCredentialsTest {
   private static final int CONNECTIONS = 8;
   private static final Duration PATIENCE = Duration.ofSeconds(30);

@@ -19,7 +19,7 @@ import org.junit.jupiter.api.io.TempDir;
 import reactor.netty.resources.LoopResources;
 
 /** A relay delays each new connection, as a peer that is short of CPU time delays its TLS handshakes. */
-@Tag("extended")
+@Tag("security")
 class SlowHandshakeTest {
   private static final Duration DELAY = Duration.ofSeconds(4);
 

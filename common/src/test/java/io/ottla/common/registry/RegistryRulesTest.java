@@ -332,7 +332,7 @@ class RegistryRulesTest {
         .containsExactly("1/1", "ok", "ok", "[1]", "[1]");
   }
 
-  @Tag("extended")
+  @Tag("schemas")
   @Test
   void theDefaultLimitHoldsTenThousandSchemasOfTwoKilobytes() throws IOException {
     for (int id = 1; id <= 10_000; id++) {

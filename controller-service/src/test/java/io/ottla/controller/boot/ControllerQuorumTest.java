@@ -58,7 +58,7 @@ import org.junit.jupiter.api.io.TempDir;
 import reactor.netty.resources.LoopResources;
 
 /** Three controllers in this process, over real HTTP and real files. */
-@Tag("group-10")
+@Tag("quorum")
 final class ControllerQuorumTest {
   private static final Duration PATIENCE = Duration.ofSeconds(60);
   private static final Duration CALL = Duration.ofSeconds(5);

@@ -124,7 +124,7 @@ class ReplicaPlacerTest {
   /** M30: many small topics. */
   @ParameterizedTest
   @MethodSource("shapes")
-  @Tag("extended")
+  @Tag("quorum")
   void aThousandOnePartitionTopicsAreBalanced(Shape shape) {
     for (int replicationFactor = 1; replicationFactor <= Math.min(3, shape.brokers()); replicationFactor += 2) {
       MetadataImage image = cluster(shape, Set.of());

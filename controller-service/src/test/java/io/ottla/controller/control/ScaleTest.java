@@ -38,7 +38,7 @@ import org.junit.jupiter.api.Test;
  * What many partitions do to decisions that concern all of them: pieces within their limits, each a sound state
  * (section 2.1, F25, I16, I23).
  */
-@Tag("group-1")
+@Tag("quorum")
 class ScaleTest {
   private static final int PIECE = BoundedEntry.MAX_RECORDS;
   private static final ThreadMXBean CPU = ManagementFactory.getThreadMXBean();

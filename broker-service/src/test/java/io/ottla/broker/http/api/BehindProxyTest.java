@@ -26,7 +26,7 @@ import org.junit.jupiter.api.TestInstance;
  * {@code https://gate/logs}.
  */
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
-@Tag("group-9")
+@Tag("security")
 class BehindProxyTest {
   private static final ObjectMapper JSON = new ObjectMapper();
 

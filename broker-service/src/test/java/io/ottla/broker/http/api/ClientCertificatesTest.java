@@ -15,7 +15,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Clients that log in with certificates. */
-@Tag("group-9")
+@Tag("security")
 class ClientCertificatesTest {
   @Test
   void aCertificateIsALogin(@TempDir Path directory) throws Exception {

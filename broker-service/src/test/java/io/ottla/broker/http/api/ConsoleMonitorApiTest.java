@@ -42,7 +42,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /** The console's views of the cluster and its event stream, with authentication and ACLs. */
-@Tag("extended")
+@Tag("console")
 @Timeout(value = 120, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
 class ConsoleMonitorApiTest {
   private static final String EVENTS = "/ottla/v1/events";

@@ -20,7 +20,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** The console's pages, sign-in and permissions on a broker with TLS, authentication and ACLs. */
-@Tag("extended")
+@Tag("console")
 class ConsoleSessionApiTest {
   private static ClosedServer server;
 

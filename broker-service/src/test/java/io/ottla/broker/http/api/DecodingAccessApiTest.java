@@ -34,7 +34,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Decoding with ACLs. Bob reads the typed topic {@code b1}, whose first record has a schema of another subject. */
-@Tag("extended")
+@Tag("always")
 @Timeout(value = 120, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
 class DecodingAccessApiTest {
   private static final String DENIED = "Not authorized: decoding needs DESCRIBE on a subject that has the schema 2.";

@@ -11,7 +11,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
 /** Without TLS a long answer goes to the socket past Tomcat. With TLS that would send records unencrypted. */
-@Tag("extended")
+@Tag("security")
 class LongAnswerOverTlsTest {
   @Test
   @Timeout(120)

@@ -23,7 +23,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Pausing queues, listing and cancelling their records, and the request settings of subscriptions. */
-@Tag("extended")
+@Tag("queues")
 class QueueControlApiTest {
   private static final String QUEUE = "/queues/jobs";
   private static final String HOOK = "{'topic':'work','start':'latest','url':'http://127.0.0.1:8000/hook'";

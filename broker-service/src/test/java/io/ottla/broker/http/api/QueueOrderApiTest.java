@@ -19,7 +19,7 @@ import java.util.stream.IntStream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-@Tag("extended")
+@Tag("queues")
 class QueueOrderApiTest {
   private static final String QUEUE = "/queues/jobs";
   private static final int LIMIT = QueuePartition.MAX_WAITING;

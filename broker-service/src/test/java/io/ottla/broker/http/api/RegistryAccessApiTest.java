@@ -16,7 +16,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Alice reads and writes the topics {@code a-*}, and bob reads {@code b1}. */
-@Tag("extended")
+@Tag("always")
 class RegistryAccessApiTest {
   private static final String DENIED = "40301";
   private static final String MONEY_PATH = "/subjects/shop%2Fmoney";

@@ -40,7 +40,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** Revocation, quotas and disconnects as an HTTP client sees them. */
 @Timeout(120)
-@Tag("extended")
+@Tag("always")
 class RequestAccessApiTest {
   private static final String V2 = "application/vnd.kafka.v2+json";
   private static final String RECORDS = "application/vnd.kafka.json.v2+json";

@@ -130,7 +130,7 @@ class SchemaApiTest {
   }
 
   @Test
-  @Tag("extended")
+  @Tag("schemas")
   void aSchemaNeedsThePermissionsForSettings() throws Exception {
     try (ClosedServer server = new ClosedServer(Map.of())) {
       String path = "/topics/a-1/schema";

@@ -34,7 +34,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /** Searches with authentication and ACLs. In the topic {@code orders}, partition 1 has no leader. */
-@Tag("extended")
+@Tag("console")
 @Timeout(value = 120, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
 class SearchApiTest {
   private static final ObjectMapper JSON = new ObjectMapper();

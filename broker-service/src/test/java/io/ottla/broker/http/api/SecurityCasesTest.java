@@ -64,7 +64,7 @@ import org.junit.jupiter.api.io.TempDir;
  * that are tried elsewhere, or need what does not exist, are listed with that.
  */
 @Tag("tomcat")
-@Tag("group-9")
+@Tag("always")
 class SecurityCasesTest {
   private static final String JSON = "application/json";
   private static final String V2 = "application/vnd.kafka.v2+json";

@@ -73,7 +73,7 @@ import org.junit.jupiter.api.TestInstance;
 import org.mockito.Mockito;
 
 /** The Kafka APIs for share groups together with the REST API for queues, on real coordinators and with ACLs. */
-@Tag("extended")
+@Tag("queues")
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 class ShareGroupApisTest {
   private static final String GROUP = "jobs";

@@ -22,7 +22,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /** The traffic statistics, with authentication and ACLs. Broker 1 serves the requests. */
-@Tag("extended")
+@Tag("console")
 class StatsApiTest {
   private static final String STATS = "/ottla/v1/stats";
   private static ClosedServer server;

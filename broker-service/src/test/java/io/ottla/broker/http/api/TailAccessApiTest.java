@@ -30,7 +30,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /** Live tails with TLS, authentication, ACLs, quotas and limits. */
-@Tag("extended")
+@Tag("always")
 @Tag("tomcat")
 @Timeout(value = 120, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
 class TailAccessApiTest {

@@ -41,7 +41,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /** Encoding and validation on the produce endpoints, against a real leader. */
-@Tag("extended") // starts a broker for each case
+@Tag("schemas") // starts a broker for each case
 class TypedProduceApiTest {
   private static final String V2 = "/topics/orders";
   private static final String BODY = V2 + "/records";

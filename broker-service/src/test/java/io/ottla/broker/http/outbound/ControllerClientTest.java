@@ -57,7 +57,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
 /** Calls to controllers that are slow, broken, gone, or not the active one. */
-@Tag("extended")
+@Tag("quorum")
 class ControllerClientTest {
   private static final String HEARTBEAT = "/cluster/v1/brokers/heartbeat";
   private static final Duration PATIENCE = Duration.ofSeconds(30);

@@ -154,7 +154,7 @@ class HttpMetadataSourceTest extends MetadataSourceContract {
 
   /** F21: every piece comes in time, and the whole never does. */
   @Test
-  @Tag("extended")
+  @Tag("quorum")
   void aDrippingBodyIsGivenUp() {
     log.create("a", 500, 1, 2, 3);
     beImpatient(new Timeouts(1_000, 30_000, 30_000, 1_000));
@@ -163,7 +163,7 @@ class HttpMetadataSourceTest extends MetadataSourceContract {
   }
 
   @Test
-  @Tag("extended")
+  @Tag("quorum")
   void aStalledBodyIsGivenUp() {
     log.create("a", 500, 1, 2, 3);
     beImpatient(new Timeouts(1_000, 30_000, 500, 60_000));

@@ -25,7 +25,7 @@ import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-@Tag("extended")
+@Tag("console")
 class HttpNodeQueriesTest {
   private static final UUID TOPIC = new UUID(7, 7);
   private static final UsageRequest REQUEST = new UsageRequest("c1", 1, Detail.LEADERS, Set.of(TOPIC));

@@ -26,7 +26,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Case 40 of the security cases: what nodes ask of each other is nowhere but on their own port, whoever asks. */
-@Tag("extended")
+@Tag("security")
 class InternalPathsTest {
   /** All that a node of both roles serves to other nodes. Nothing is asked there, so nothing need be behind it. */
   @SuppressWarnings("NullAway")

@@ -21,6 +21,7 @@ import org.junit.jupiter.params.provider.EnumSource;
  * Kafka; see CONTRIBUTING.md.
  */
 @Tag(Fixture.TAG)
+@Tag("clients")
 class KafkaClientsIT {
   /** ACLs are enabled for kafka-acls, and the clients connect as an anonymous super user. */
   @RegisterExtension
@@ -105,7 +106,6 @@ class KafkaClientsIT {
     TransactionEdgeCases.abortInOnePartition(cluster);
   }
 
-  @Tag("group-6")
   @Test
   void mirrorMakerCopiesTopicsAndGroupOffsetsFromApacheKafka(@TempDir Path directory) throws Exception {
     MigrationScenario.run(cluster, directory);

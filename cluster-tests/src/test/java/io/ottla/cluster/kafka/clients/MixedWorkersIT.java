@@ -33,7 +33,7 @@ import org.junit.jupiter.api.parallel.ExecutionMode;
 
 /** HTTP workers and share consumers work on one queue, with its order, filter, delays and dead letters. */
 @Tag(Fixture.TAG)
-@Tag("group-8")
+@Tag("queues")
 class MixedWorkersIT {
   @RegisterExtension
   static final KafkaTarget TARGET = new KafkaTarget(Fixture.SECURED);

@@ -7,12 +7,14 @@ import io.ottla.cluster.kafka.KafkaTarget;
 import io.ottla.cluster.kit.ClusterHarness;
 import io.ottla.cluster.kit.SharedCluster;
 import org.junit.jupiter.api.AutoClose;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.api.parallel.Execution;
 import org.junit.jupiter.api.parallel.ExecutionMode;
 
 /** The current Java client falls back to the protocol before KIP-890 if the brokers do not offer EndTxn 5. */
+@Tag("groups")
 class OldTransactionProtocolIT {
   @RegisterExtension
   static final KafkaTarget TARGET = new KafkaTarget(

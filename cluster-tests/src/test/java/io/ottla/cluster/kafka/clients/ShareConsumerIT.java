@@ -58,7 +58,7 @@ import org.junit.jupiter.api.parallel.ExecutionMode;
 
 /** Kafka's share consumer, its Admin client and its tools work unchanged. The tests also pass against Apache Kafka. */
 @Tag(Fixture.TAG)
-@Tag("group-8")
+@Tag("queues")
 class ShareConsumerIT {
   @RegisterExtension
   static final KafkaTarget TARGET = new KafkaTarget(Fixture.SECURED);

@@ -53,7 +53,7 @@ import org.slf4j.LoggerFactory;
  * Messages to slow, refusing, lying, broken and half-open peers: each is lost, once, in time, and nothing else happens
  * (Q9, Q50).
  */
-@Tag("extended")
+@Tag("quorum")
 final class RaftHttpTransportTest {
   private static final ReplicaKey SELF = new ReplicaKey(1, new UUID(1, 1));
   private static final ReplicaKey PEER = new ReplicaKey(2, new UUID(2, 2));

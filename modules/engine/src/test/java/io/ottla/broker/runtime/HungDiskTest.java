@@ -47,7 +47,7 @@ import org.junit.jupiter.api.io.TempDir;
  * Broker 1 has two log directories, and writes to the first one block as on a frozen file system. Broker 2 is healthy.
  */
 @Timeout(value = 120, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
-@Tag("extended")
+@Tag("replication")
 class HungDiskTest {
   private static final UUID HUNG = new UUID(2, 1);
   private static final Duration PATIENCE = Duration.ofSeconds(60);

@@ -49,7 +49,7 @@ import org.junit.jupiter.params.provider.EnumSource;
  * Kafka's dump tool reads segments and indexes as they lie on the disk, finds every record in them, and has nothing to
  * complain about.
  */
-@Tag("extended")
+@Tag("replication")
 class KafkaDumpToolTest {
   private static final long NOW = 1_700_000_000_000L;
   private static final LogConfig CONFIG = new LogConfig(20_000, 1_000, new AppendLimits(100_000, 100_000));

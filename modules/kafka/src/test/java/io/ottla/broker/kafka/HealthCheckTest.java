@@ -24,7 +24,7 @@ import org.springframework.boot.ssl.DefaultSslBundleRegistry;
 import org.springframework.boot.web.server.Ssl.ClientAuth;
 
 /** A load balancer's TCP health check opens a connection and sends nothing. */
-@Tag("extended")
+@Tag("clients")
 class HealthCheckTest {
   private final Logger logger = (Logger) LoggerFactory.getLogger(ConnectionLog.class);
   private final ListAppender<ILoggingEvent> log = new ListAppender<>();

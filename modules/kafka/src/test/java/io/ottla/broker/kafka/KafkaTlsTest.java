@@ -22,7 +22,7 @@ import org.springframework.boot.ssl.pem.PemSslStore;
 import org.springframework.boot.ssl.pem.PemSslStoreBundle;
 import org.springframework.boot.web.server.Ssl.ClientAuth;
 
-@Tag("extended")
+@Tag("security")
 class KafkaTlsTest {
   @Test
   void aListenerForCertificatesRequiresOneAndServesARenewedCertificate() throws Exception {

@@ -40,7 +40,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Tests ShareFetch and ShareAcknowledge on the production coordinator. */
-@Tag("extended")
+@Tag("queues")
 class ShareFetchTest {
   private static final QueueSettings SETTINGS = new QueueSettings(LEASE_MS, 4, List.of(0L), SimTopics.DEAD, 100);
   private static final List<Integer> BOTH = List.of(0, 1);

@@ -358,7 +358,7 @@ class WebhookClientTest {
   }
 
   @Test
-  @Tag("extended")
+  @Tag("queues")
   void theTimeoutCoversTheWholeAttemptEvenIfBytesKeepArriving() throws Exception {
     delivered(record("loads the client's classes"));
     CountDownLatch closed = new CountDownLatch(2);
@@ -380,7 +380,7 @@ class WebhookClientTest {
   }
 
   @Test
-  @Tag("extended")
+  @Tag("queues")
   void nothingIsSentToAReceiverWithAnUntrustedCertificate() throws Exception {
     TestCertificate certificate = TestCertificate.of("localhost");
     try (TestReceiver secure = new TestReceiver(certificate.trusting(certificate).getServerSocketFactory())) {

@@ -49,7 +49,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** The S3 adapter against servers that fail, hang or are not S3 at all. */
-@Tag("extended")
+@Tag("recovery")
 @Timeout(60)
 class S3FaultsTest {
   private static final Timeouts SHORT = new Timeouts(Duration.ofMillis(300), 64 << 20);

@@ -42,7 +42,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** The real Java producer without idempotence, after an outage that lasts longer than the broker holds its batches. */
-@Tag("extended")
+@Tag("clients")
 @Timeout(60)
 class JavaProducerOrderTest {
   private final TestBroker broker = new TestBroker();

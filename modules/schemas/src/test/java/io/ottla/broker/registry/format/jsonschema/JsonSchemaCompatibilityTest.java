@@ -158,7 +158,7 @@ class JsonSchemaCompatibilityTest {
     assertThat(rules(writer, reader)).containsExactly("TYPE_NARROWED");
   }
 
-  @Tag("extended")
+  @Tag("schemas")
   @Test
   void aUnionOfAThousandTaggedEventsMayGainButNotLoseOne() {
     String fewer = events(IntStream.range(0, 1_000));
@@ -181,7 +181,7 @@ class JsonSchemaCompatibilityTest {
     assertThat(rules(chain(level, 100, "NUM"), chain(level, 100, "INT"))).containsExactly("TYPE_NARROWED");
   }
 
-  @Tag("extended")
+  @Tag("schemas")
   @Test
   void anExponentialOrVeryDeepComparisonEndsAtItsLimit() {
     String doubling = "{'anyOf':[NEXT,NEXT]}";

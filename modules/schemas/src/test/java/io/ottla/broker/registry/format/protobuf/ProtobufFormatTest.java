@@ -315,7 +315,7 @@ final class ProtobufFormatTest {
     assertTooLarge("package " + "a.".repeat(100_000) + "a;");
   }
 
-  @Tag("extended")
+  @Tag("schemas")
   @Test
   void aSchemaOfOneMebibyteIsBoundedInMemory() {
     String fields = lines(32_000, i -> "  int32 field_" + i + " = " + (20_000 + i) + ";\n");
@@ -327,7 +327,7 @@ final class ProtobufFormatTest {
     assertTooLarge("message A { optional int32 a = 1 [default" + " .a".repeat(300_000) + " = 1]; }");
   }
 
-  @Tag("extended")
+  @Tag("schemas")
   @Test
   void theWorkOfResolvingNamesIsBounded() {
     Map<String, String> references = new HashMap<>();

@@ -24,7 +24,7 @@ import org.junit.jupiter.api.io.TempDir;
  * Shows why the broker does not use Wire's loader, encoder and printer. If a test fails after an upgrade of Wire, the
  * library may be able to replace a part of {@link TextParser} or {@link TextPrinter}.
  */
-@Tag("extended")
+@Tag("schemas")
 final class WireLibraryTest {
   @Test
   void theLoaderRejectsSchemasThatMustRegister(@TempDir Path directory) {
