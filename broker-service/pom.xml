@@ -10,6 +10,10 @@
   <artifactId>broker-service</artifactId>
   <name>Ottla :: broker-service</name>
   <description>The broker application: the REST API, the web console, and the wiring of the broker's modules.</description>
+  <properties>
+    <!-- Without the optimising JIT compiler, password hashing takes minutes. -->
+    <test.compiler.level>4</test.compiler.level>
+  </properties>
   <dependencies>
     <dependency><groupId>io.ottla</groupId><artifactId>formats</artifactId></dependency>
     <dependency><groupId>io.ottla</groupId><artifactId>common</artifactId></dependency>

@@ -11,8 +11,6 @@
   <name>Ottla :: broker-parent</name>
   <description>The build settings that the broker's modules share.</description>
   <properties>
-    <!-- Without the optimising JIT compiler, password hashing and the replica simulation take minutes. -->
-    <test.compiler.level>4</test.compiler.level>
     <!-- The tests log megabytes. Their output is in target/surefire-reports. -->
     <maven.test.redirectTestOutputToFile>true</maven.test.redirectTestOutputToFile>
   </properties>
