@@ -1,6 +1,7 @@
 package io.ottla.broker.heap;
 
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.LongPredicate;
 import java.util.function.LongSupplier;
 
 /**
@@ -10,16 +11,18 @@ import java.util.function.LongSupplier;
 public final class HeapAccount {
   private final long maximum;
   private final LongSupplier limit;
+  private final LongPredicate keepsLoaded;
   private final AtomicLong used = new AtomicLong();
 
-  HeapAccount(long maximum, LongSupplier limit) {
+  HeapAccount(long maximum, LongSupplier limit, LongPredicate keepsLoaded) {
     this.maximum = maximum;
     this.limit = limit;
+    this.keepsLoaded = keepsLoaded;
   }
 
   /** Returns an account that belongs to no total. */
   public static HeapAccount fixed(long limitBytes) {
-    return new HeapAccount(limitBytes, () -> limitBytes);
+    return new HeapAccount(limitBytes, () -> limitBytes, _ -> true);
   }
 
   public static HeapAccount unlimited() {
@@ -47,5 +50,10 @@ public final class HeapAccount {
 
   public boolean fits(long moreBytes) {
     return used() + moreBytes <= limit();
+  }
+
+  /** Returns whether the share's coordinators may load this many more bytes. See {@link HeapLedger#canKeepLoaded}. */
+  public boolean canKeepLoaded(long moreBytes) {
+    return keepsLoaded.test(moreBytes);
   }
 }

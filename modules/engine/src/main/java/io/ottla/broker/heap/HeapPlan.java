@@ -62,6 +62,14 @@ public record HeapPlan(long heapBytes, boolean hasBucket) {
     return heapBytes / 4 * 3 - requests() - remoteStorage();
   }
 
+  /**
+   * Returns the bound for the state that all coordinators keep in memory. A broker may take over the state of many
+   * others, so the bound includes the memory for requests.
+   */
+  public long loadedState() {
+    return base() / 4 * 3;
+  }
+
   /** Returns the size that a share can reach while the total has room. */
   public long maximum(HeapShare share) {
     return share.of(base());

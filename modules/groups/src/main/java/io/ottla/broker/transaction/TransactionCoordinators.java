@@ -45,7 +45,7 @@ public final class TransactionCoordinators implements Feature<TransactionShard>,
 
   @Override
   public boolean canKeepLoaded(long moreBytes) {
-    return services.memory().canKeepLoaded(moreBytes, services.view().image().brokers().size());
+    return services.memory().canKeepLoaded(moreBytes);
   }
 
   @Override

@@ -14,6 +14,10 @@ import io.ottla.broker.group.core.OffsetCommit;
 import io.ottla.broker.group.core.Position;
 import io.ottla.broker.group.core.Subscription;
 import io.ottla.broker.group.core.TopicPartition;
+import io.ottla.broker.heap.HeapAccount;
+import io.ottla.broker.heap.HeapLedger;
+import io.ottla.broker.heap.HeapPlan;
+import io.ottla.broker.heap.HeapShare;
 import io.ottla.common.error.ErrorCode;
 import io.ottla.common.error.OttlaException;
 import io.ottla.common.metadata.ConfigResource;
@@ -38,6 +42,7 @@ class OversizedGroupStateTest {
       .of(new OffsetCommit(new TopicPartition("orders", 0), new Position(7, -1), "x".repeat(4_096)));
 
   private final Map<Integer, FakeLeadership> logs = new HashMap<>();
+  private final HeapLedger heap = new HeapLedger(new HeapPlan(12 * LIMIT));
   private int led = PARTITIONS;
   private long nowMs;
   private int loads;
@@ -91,7 +96,7 @@ class OversizedGroupStateTest {
   private long restartWithTooMuch() {
     GROUPS.forEach(group -> call(new GroupCall.CommitForGroup(group, LARGE)));
     long stored = memory.used(Kind.OFFSETS);
-    memory = new GroupMemory(LIMIT);
+    memory = new GroupMemory(heap.account(HeapShare.GROUP_OFFSETS), heap.account(HeapShare.GROUP_CONSUMERS));
     service = start();
     return stored;
   }
@@ -109,10 +114,24 @@ class OversizedGroupStateTest {
       assertThat(call(new GroupCall.Committed(group))).isEqualTo(LARGE);
       call(new GroupCall.DeleteGroup(group));
     }
+    nowMs += 30_000;
     IntStream.range(0, PARTITIONS).forEach(_ -> service.runtime().round());
     assertThat(service.unloadedPartitions()).isZero();
     assertThat(memory.used(Kind.OFFSETS)).isZero();
     call(new GroupCall.CommitForGroup("new", LARGE));
+  }
+
+  @Test
+  void groupsYieldMemoryToTransactionsAndAreStillServed() {
+    restartWithTooMuch();
+    HeapAccount offsets = heap.account(HeapShare.GROUP_OFFSETS);
+    assertThat(offsets.used()).isGreaterThan(2 * LIMIT);
+    for (int i = 0; i < 16; i++) {
+      heap.account(HeapShare.OPEN_TRANSACTIONS).add(LIMIT / 2);
+      service.runtime().round();
+    }
+    assertThat(offsets.used()).isBetween(1L, LIMIT);
+    GROUPS.forEach(group -> assertThat(call(new GroupCall.Committed(group))).isEqualTo(LARGE));
   }
 
   @Test

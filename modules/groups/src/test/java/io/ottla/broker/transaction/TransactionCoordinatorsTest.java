@@ -311,11 +311,7 @@ class TransactionCoordinatorsTest {
   }
 
   @Test
-  void theStateOfAllBrokersFitsAndAnOpenCoordinatorIsNeverUnloaded() {
-    long twoFullBrokers = 2 * 2 * (LIMIT + LIMIT);
-    assertThat(coordinators.canKeepLoaded(twoFullBrokers)).isTrue();
-    assertThat(coordinators.canKeepLoaded(2 * twoFullBrokers)).isFalse();
-
+  void anOpenCoordinatorIsNeverUnloaded() {
     TransactionShard shard = coordinators.create(new OnePartition().lead(0));
     shard.open();
     assertThat(shard.unload()).isFalse();

@@ -37,7 +37,7 @@ public final class QueueCoordinators implements Feature<QueueShard>, QueueCalls,
 
   @Override
   public boolean canKeepLoaded(long moreBytes) {
-    return services.memory().canKeepLoaded(moreBytes);
+    return services.memory().account().canKeepLoaded(moreBytes);
   }
 
   /** Subscriptions and dead letters make progress only while their partition is loaded. */

@@ -301,7 +301,7 @@ class QueueCoordinatorsTest {
     long heap = 1L << 30;
     QueueMemory memory = new QueueMemory(new HeapLedger(new HeapPlan(heap)).account(HeapShare.QUEUES));
     memory.account().add(heap / 4 * 3);
-    assertThat(memory.canKeepLoaded(0)).isTrue();
-    assertThat(memory.canKeepLoaded(1)).isFalse();
+    assertThat(memory.account().canKeepLoaded(0)).isTrue();
+    assertThat(memory.account().canKeepLoaded(1)).isFalse();
   }
 }

@@ -12,8 +12,8 @@ public interface Feature<C extends Coordinator> {
   C create(StatePartition partition);
 
   /**
-   * Returns whether the state that is in memory can grow by this many bytes without endangering the heap. This bound is
-   * far above the limit for clients, so only state that a larger heap or an older version has accepted reaches it.
+   * Returns whether the state that is in memory can grow by this many bytes without endangering the heap. All features
+   * share one bound, far above the limits for clients, so the result also changes with the state of other features.
    */
   boolean canKeepLoaded(long moreBytes);
 

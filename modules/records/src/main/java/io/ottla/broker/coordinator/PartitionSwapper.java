@@ -17,10 +17,16 @@ final class PartitionSwapper {
   private static final long TIME_SLICE_MS = 30_000;
   /** The time between two time slices is left to the partitions that clients use. */
   private static final long ROTATION_MS = 2 * TIME_SLICE_MS;
+  /**
+   * How long after an eviction free memory alone causes no load. The free memory varies with the state of other
+   * features, so a partition that barely fits would otherwise be loaded and evicted in every other round.
+   */
+  private static final long REFILL_BACKOFF_MS = 30_000;
 
   private final Feature<?> feature;
   private final Map<Integer, ? extends PartitionSlot<?>> slots;
   private long nextRotationMs = Long.MAX_VALUE;
+  private long refillAtMs = Long.MIN_VALUE;
 
   PartitionSwapper(Feature<?> feature, Map<Integer, ? extends PartitionSlot<?>> slots) {
     this.feature = feature;
@@ -40,6 +46,7 @@ final class PartitionSwapper {
       // The most recently used partition stays loaded regardless of its size, so that its state can be deleted.
       for (int i = 0; i < loaded.size() - 1 && !feature.canKeepLoaded(0); i++) {
         loaded.get(i).unload();
+        refillAtMs = nowMs + REFILL_BACKOFF_MS;
       }
       if (!feature.canKeepLoaded(0) && loaded.stream().filter(slot -> !slot.isUnloaded()).count() > 1) {
         return Optional.empty(); // a coordinator could not be unloaded yet
@@ -47,7 +54,7 @@ final class PartitionSwapper {
     }
     return rotate(nowMs).or(() -> unloaded(PartitionSlot::isRequested))
         .or(() -> unloaded(slot -> slot.state() == State.ABORTED))
-        .or(() -> unloaded(slot -> feature.canKeepLoaded(slot.coordinator().bytes())));
+        .or(() -> unloaded(slot -> nowMs >= refillAtMs && feature.canKeepLoaded(slot.coordinator().bytes())));
   }
 
   /** Round robin: if a time slice is due, gives it to the unloaded partition whose last load is the oldest. */

@@ -276,6 +276,23 @@ class CoordinatorRuntimeTest implements StateTopic, Feature<CoordinatorRuntimeTe
     }
 
     maxBytes = 40;
+    nowMs += 30_000;
+    runtime.round();
+    assertThat(runtime.coordinators()).hasSize(2);
+  }
+
+  @Test
+  void aBoundThatFluctuatesCausesOneLoadInThirtySeconds() {
+    elect(0, 20);
+    elect(1, 20);
+    runtime.round();
+    for (; nowMs < 30_000; nowMs += 100) {
+      maxBytes = nowMs % 200 == 0 ? 39 : 40;
+      runtime.round();
+    }
+    assertThat(created).hasSize(2);
+    assertThat(runtime.unloadedPartitions()).isOne();
+
     runtime.round();
     assertThat(runtime.coordinators()).hasSize(2);
   }
@@ -328,6 +345,7 @@ class CoordinatorRuntimeTest implements StateTopic, Feature<CoordinatorRuntimeTe
     // The swapper chooses partition 0. Before its reload starts, a new leader epoch loads the partition.
     List<Runnable> delayed = new ArrayList<>();
     maxBytes = 60;
+    nowMs += 30_000;
     beforeGrowthCheck = () -> {
       beforeGrowthCheck = () -> {};
       elect(0, 0);

@@ -12,6 +12,7 @@ import java.util.List;
 import java.util.Random;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.EnumSource;
 
 class HeapLedgerTest {
@@ -53,6 +54,40 @@ class HeapLedgerTest {
 
     offsets.add(-2 * PLAN.state());
     assertThat(queues.limit()).isEqualTo(PLAN.maximum(HeapShare.QUEUES));
+  }
+
+  /** The first three values are the loaded MiB of each feature, and the last three are the bounds that result. */
+  @ParameterizedTest
+  @CsvSource(textBlock = """
+      # transactions, groups, queues
+        0,   0,   0, 720, 240, 720
+        0,   0, 720, 720, 240, 720
+      100, 160, 720, 720, 240, 460
+      600,  20,   0, 720, 120, 100
+      720,  40,  30, 720,  40,  30
+      """)
+  void loadedStateSharesThreeQuartersOfTheHeapByPriority(long transactions, long groups, long queues,
+      long forTransactions, long forGroups, long forQueues) {
+    HeapLedger ledger = new HeapLedger(new HeapPlan(960 * MIB));
+    ledger.account(HeapShare.OPEN_TRANSACTIONS).add(transactions * MIB / 2);
+    ledger.account(HeapShare.IDLE_TRANSACTIONS).add(transactions * MIB / 2);
+    ledger.account(HeapShare.GROUP_OFFSETS).add(groups * MIB / 2);
+    ledger.account(HeapShare.GROUP_CONSUMERS).add(groups * MIB / 2);
+    ledger.account(HeapShare.QUEUES).add(queues * MIB);
+
+    assertCanLoadExactly(ledger.account(HeapShare.IDLE_TRANSACTIONS), (forTransactions - transactions) * MIB);
+    assertCanLoadExactly(ledger.account(HeapShare.GROUP_OFFSETS), (forGroups - groups) * MIB);
+    assertCanLoadExactly(ledger.account(HeapShare.QUEUES), (forQueues - queues) * MIB);
+  }
+
+  @Test
+  void loadedStateLeavesABucketItsShare() {
+    assertCanLoadExactly(new HeapLedger(new HeapPlan(960 * MIB, true)).account(HeapShare.QUEUES), 600 * MIB);
+  }
+
+  private static void assertCanLoadExactly(HeapAccount account, long bytes) {
+    assertThat(account.canKeepLoaded(bytes)).isTrue();
+    assertThat(account.canKeepLoaded(bytes + 1)).isFalse();
   }
 
   @Test

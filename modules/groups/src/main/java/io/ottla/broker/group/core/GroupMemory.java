@@ -75,12 +75,9 @@ public final class GroupMemory {
     return used.getOrDefault(kind, 0L);
   }
 
-  /**
-   * Returns whether the loaded group state plus {@code moreBytes} fits into a quarter of the heap, which is 1.5 times
-   * the combined limits for offsets and consumers of a broker that leads all partitions.
-   */
-  public synchronized boolean canKeepLoaded(long moreBytes) {
-    return offsets.used() + consumers.used() + moreBytes <= (offsets.maximum() + consumers.maximum()) / 2 * 3;
+  /** Queries the heap's bound for loaded state, which counts offsets and consumers together. */
+  public boolean canKeepLoaded(long moreBytes) {
+    return offsets.canKeepLoaded(moreBytes);
   }
 
   /** Opens the account of one partition of the offsets topic. */

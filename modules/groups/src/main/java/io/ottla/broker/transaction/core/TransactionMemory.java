@@ -11,7 +11,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * The memory budget of all transaction coordinators on one broker. Open transactions that exceed their limit are
  * rejected, and idle ids that exceed theirs are evicted. An idempotency key is not evicted within the minimum window;
- * new keys are rejected instead. Stored state is always loaded. Thread-safe.
+ * new keys are rejected instead. Stored state is loaded beyond these limits. Thread-safe.
  */
 public final class TransactionMemory {
   private static final int ID_BYTES = 475;
@@ -44,12 +44,9 @@ public final class TransactionMemory {
     return idle;
   }
 
-  /**
-   * Returns whether the state in memory, plus {@code moreBytes}, is at most what this many brokers with the same heap
-   * can have accepted. Keys within the minimum window let a broker exceed its limits, so each limit counts twice.
-   */
-  public boolean canKeepLoaded(long moreBytes, int brokers) {
-    return (used() + moreBytes) / (2L * Math.max(1, brokers)) <= open.maximum() + idle.maximum();
+  /** Queries the heap's bound for loaded state, which counts open transactions and idle ids together. */
+  public boolean canKeepLoaded(long moreBytes) {
+    return idle.canKeepLoaded(moreBytes);
   }
 
   /** Returns the number of atomic writes that were rejected because their idempotency key did not fit. */

@@ -14,8 +14,6 @@ import org.jspecify.annotations.Nullable;
 public final class QueueMemory {
   /** A queue with less state than this may use a reserve, so that a few large queues cannot stop all the others. */
   private static final long SMALL_QUEUE_BYTES = 64 * 1024;
-  /** The number of full accounts that one broker can take over. Together, they are three quarters of its heap. */
-  private static final int MAX_LOADED_ACCOUNTS = 6;
 
   private final HeapAccount account;
   private final boolean limitsOwners;
@@ -57,15 +55,6 @@ public final class QueueMemory {
   /** Returns the account, which a load also charges for the records that it holds. */
   public HeapAccount account() {
     return account;
-  }
-
-  /**
-   * Returns whether the loaded state can grow by this many bytes without exhausting the heap. Every broker may fill its
-   * own account, and an unloaded queue neither pushes records nor copies dead letters, so this bound is as high as the
-   * heap allows.
-   */
-  public boolean canKeepLoaded(long moreBytes) {
-    return Math.ceilDiv(used() + moreBytes, MAX_LOADED_ACCOUNTS) <= account.maximum();
   }
 
   void add(@Nullable QueueOwner owner, long bytes) {
