@@ -1,8 +1,11 @@
 package io.ottla.broker.heap;
 
+import java.util.Map;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.LongPredicate;
 import java.util.function.LongSupplier;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The usage and the limit of one {@link HeapShare}. A charge never fails, because stored and replicated state must
@@ -13,6 +16,7 @@ public final class HeapAccount {
   private final LongSupplier limit;
   private final LongPredicate keepsLoaded;
   private final AtomicLong used = new AtomicLong();
+  private final Map<String, Long> usedByUser = new ConcurrentHashMap<>();
 
   HeapAccount(long maximum, LongSupplier limit, LongPredicate keepsLoaded) {
     this.maximum = maximum;
@@ -34,8 +38,24 @@ public final class HeapAccount {
     used.addAndGet(bytes);
   }
 
+  /** Like {@link #add(long)}, and also counts the bytes for the user, if there is one. */
+  public void add(@Nullable String user, long bytes) {
+    add(bytes);
+    if (user != null && bytes != 0) {
+      usedByUser.merge(user, bytes, (before, more) -> before + more == 0 ? null : before + more);
+    }
+  }
+
   public long used() {
     return used.get();
+  }
+
+  public long usedBy(String user) {
+    return usedByUser.getOrDefault(user, 0L);
+  }
+
+  public long usedByLargestUser() {
+    return usedByUser.values().stream().mapToLong(Long::longValue).max().orElse(0);
   }
 
   /** Returns the limit while the total has room. */

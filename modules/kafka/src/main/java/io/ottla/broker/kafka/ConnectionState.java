@@ -9,9 +9,11 @@ import java.util.concurrent.atomic.AtomicLong;
 final class ConnectionState implements ProducerConnection {
   /** The ApiVersions names of the libraries that retry their batches unchanged. */
   private static final Set<String> RETRY_UNCHANGED = Set.of("apache-kafka-java", "kafka-python");
+  /** What a connection may retain without a charge, so that other clients cannot take all of its memory. */
+  static final long GUARANTEED_BYTES = 256 * 1024;
 
   private final AtomicLong idleChecks = new AtomicLong();
-  private final RetryMemory memory;
+  private final ConnectionMemory memory;
   private final MonotonicClock clock;
   private final long acceptedMs;
   private long retainedBytes;
@@ -22,7 +24,7 @@ final class ConnectionState implements ProducerConnection {
   private volatile boolean stopping;
   private volatile boolean closesAfterResponses;
 
-  ConnectionState(RetryMemory memory, MonotonicClock clock) {
+  ConnectionState(ConnectionMemory memory, MonotonicClock clock) {
     this.memory = memory;
     this.clock = clock;
     this.acceptedMs = clock.millis();
@@ -38,7 +40,7 @@ final class ConnectionState implements ProducerConnection {
     if (closed) {
       return true;
     }
-    boolean fits = memory.tryChange(retainedBytes, bytes);
+    boolean fits = memory.tryAdd(Math.max(bytes, GUARANTEED_BYTES) - Math.max(retainedBytes, GUARANTEED_BYTES));
     retainedBytes = fits ? bytes : retainedBytes;
     return fits;
   }

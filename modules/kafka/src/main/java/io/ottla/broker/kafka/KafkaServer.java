@@ -81,8 +81,8 @@ public final class KafkaServer {
         security.authenticator(), security.admission().forConnections(maxConnections),
         new KafkaMetrics(resources.meters(), names, maxConnections), new ClientSoftware(resources.meters()),
         new ConnectionLog(resources.clock()), resources.clock(), System::currentTimeMillis, config.kafka().maxIdleMs(),
-        config.broker().producerExpirationMs(), new RetryMemory(resources.memory()),
-        new ReadAheadMemory(resources.memory()));
+        config.broker().producerExpirationMs(), new ConnectionMemory(resources.memory()),
+        new ConnectionMemory(resources.memory()));
     for (KafkaListener listener : listeners) {
       AtomicInteger open = services.metrics().connections(listener.address().name());
       long bytes = ClientCapacity.bytesPerKafkaConnection(listener.tls() != null);

@@ -12,5 +12,5 @@ import java.util.function.LongSupplier;
  */
 record KafkaServices(ApiTable apis, FrameMemory memory, LargeRequests largeRequests, Authenticator authenticator,
     ConnectionAdmission admission, KafkaMetrics metrics, ClientSoftware software, ConnectionLog log,
-    MonotonicClock clock, LongSupplier wallClock, int maxIdleMs, int producerExpiryMs, RetryMemory retryMemory,
-    ReadAheadMemory readAheadMemory) {}
+    MonotonicClock clock, LongSupplier wallClock, int maxIdleMs, int producerExpiryMs, ConnectionMemory retryMemory,
+    ConnectionMemory readAheadMemory) {}

@@ -29,7 +29,7 @@ final class ReadAheadInput extends InputStream {
   private final InputStream in;
   private final ReadTimeout timeout;
   private final FrameMemory.Pause sleep;
-  private final ReadAheadMemory memory;
+  private final ConnectionMemory memory;
   private final MonotonicClock clock;
   private final Queue<Chunk> chunks = new ArrayDeque<>(0);
   private long heldBytes;
@@ -38,7 +38,7 @@ final class ReadAheadInput extends InputStream {
   private boolean ended;
   private boolean full;
 
-  ReadAheadInput(InputStream in, ReadTimeout timeout, FrameMemory.Pause sleep, ReadAheadMemory memory,
+  ReadAheadInput(InputStream in, ReadTimeout timeout, FrameMemory.Pause sleep, ConnectionMemory memory,
       MonotonicClock clock) {
     this.in = in;
     this.timeout = timeout;

@@ -280,7 +280,7 @@ class KafkaServerTest {
   @Test
   void anExpiredRequestClosesItsConnectionOnlyAfterTheEarlierResponses() throws Exception {
     server.setQuota(Quotas.PRODUCE, 100_000);
-    ReadAheadMemory readAhead = server.server.services().readAheadMemory();
+    ConnectionMemory readAhead = server.server.services().readAheadMemory();
     // Other connections take all memory for reading ahead.
     long bytes = 1 << 20;
     while (bytes > 0) {

@@ -1,6 +1,6 @@
 package io.ottla.broker.kafka;
 
-import static io.ottla.broker.kafka.RetryMemory.GUARANTEED_BYTES;
+import static io.ottla.broker.kafka.ConnectionState.GUARANTEED_BYTES;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.ottla.common.memory.MemoryBudget;
@@ -10,7 +10,7 @@ class RetryMemoryTest {
   @Test
   void connectionsShareTheLimitUntilTheyClose() {
     MemoryBudget budget = new MemoryBudget(16_000);
-    RetryMemory memory = new RetryMemory(budget);
+    ConnectionMemory memory = new ConnectionMemory(budget);
     ConnectionState first = new ConnectionState(memory, () -> 0);
     ConnectionState second = new ConnectionState(memory, () -> 0);
     assertThat(first.tryRetain(GUARANTEED_BYTES + 1_000)).isTrue();

@@ -1,9 +1,6 @@
 package io.ottla.broker.queue;
 
 import io.ottla.broker.heap.HeapAccount;
-import java.util.Map;
-import java.util.concurrent.ConcurrentHashMap;
-import java.util.concurrent.atomic.AtomicLong;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -12,8 +9,8 @@ import org.jspecify.annotations.Nullable;
  */
 final class ShareMemory {
   private final HeapAccount account;
-  private final AtomicLong used = new AtomicLong();
-  private final Map<String, Long> usedByUser = new ConcurrentHashMap<>();
+  /** The part of the account that the sessions use. */
+  private final HeapAccount sessions = HeapAccount.unlimited();
 
   ShareMemory(HeapAccount account) {
     this.account = account;
@@ -26,15 +23,12 @@ final class ShareMemory {
    */
   long free(@Nullable String user) {
     long limit = account.limit();
-    long free = Math.min(limit - account.used(), limit / 2 - used.get());
-    return user == null ? free : Math.min(free, limit / 4 - usedByUser.getOrDefault(user, 0L));
+    long free = Math.min(limit - account.used(), limit / 2 - sessions.used());
+    return user == null ? free : Math.min(free, limit / 4 - sessions.usedBy(user));
   }
 
   void add(@Nullable String user, long bytes) {
     account.add(bytes);
-    used.addAndGet(bytes);
-    if (user != null && bytes != 0) {
-      usedByUser.merge(user, bytes, (before, more) -> before + more == 0 ? null : before + more);
-    }
+    sessions.add(user, bytes);
   }
 }

@@ -91,6 +91,20 @@ class HeapLedgerTest {
   }
 
   @Test
+  void anAccountCountsTheBytesOfEachUserAsPartOfItsTotal() {
+    HeapAccount account = heap.account(HeapShare.QUEUES);
+    account.add("alice", 30);
+    account.add("bob", 20);
+    account.add(null, 100);
+    assertThat(List.of(account.used(), account.usedBy("bob"), account.usedByLargestUser()))
+        .containsExactly(150L, 20L, 30L);
+
+    account.add("alice", -30);
+    assertThat(List.of(account.used(), account.usedBy("alice"), account.usedByLargestUser()))
+        .containsExactly(120L, 0L, 20L);
+  }
+
+  @Test
   void aBrokerWithoutABucketHasNoShareForIt() {
     assertThat(List.of(PLAN.remoteStorage(), PLAN.requests(), PLAN.state())).containsExactly(0L, 128 * MIB, 112 * MIB);
     assertThat(PLAN.describe()).doesNotContain("remote");

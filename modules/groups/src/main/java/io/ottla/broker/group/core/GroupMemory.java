@@ -3,7 +3,6 @@ package io.ottla.broker.group.core;
 import io.ottla.broker.heap.HeapAccount;
 import io.ottla.common.error.ErrorCode;
 import io.ottla.common.error.OttlaException;
-import java.util.EnumMap;
 import java.util.HashMap;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
@@ -30,8 +29,9 @@ public final class GroupMemory {
   /** The shares of the heap plan. They are charged with the state that is in memory. */
   private final HeapAccount offsets;
   private final HeapAccount consumers;
-  private final Map<Kind, Long> used = new EnumMap<>(Kind.class);
-  private final Map<Charge, Long> usedByUser = new HashMap<>();
+  /** The state that counts toward the limits. Unlike the shares, it has unloaded partitions and no share sessions. */
+  private final HeapAccount storedOffsets = HeapAccount.unlimited();
+  private final HeapAccount storedConsumers = HeapAccount.unlimited();
   private int led = 1;
   private int partitions = 1;
 
@@ -70,9 +70,13 @@ public final class GroupMemory {
     return kind == Kind.OFFSETS ? offsets : consumers;
   }
 
+  private HeapAccount stored(Kind kind) {
+    return kind == Kind.OFFSETS ? storedOffsets : storedConsumers;
+  }
+
   /** Returns the estimated size of the state, including partitions that are not in memory at the moment. */
   public synchronized long used(Kind kind) {
-    return used.getOrDefault(kind, 0L);
+    return stored(kind).used();
   }
 
   /** Queries the heap's bound for loaded state, which counts offsets and consumers together. */
@@ -108,8 +112,7 @@ public final class GroupMemory {
         if (!closed && more != 0) {
           Charge charge = new Charge(kind, user == null ? NO_USER : user);
           charges.merge(charge, more, GroupMemory::sumOrNull);
-          usedByUser.merge(charge, more, GroupMemory::sumOrNull);
-          used.merge(kind, more, Long::sum);
+          stored(kind).add(charge.user(), more);
           bytes += more;
           heap(kind).add(loaded ? more : 0);
         }
@@ -144,9 +147,9 @@ public final class GroupMemory {
         if (user != null) {
           // State without a user may have been this user's before a failover, so it is deducted before the limit is
           // halved.
-          long withoutUser = usedByUser.getOrDefault(new Charge(kind, NO_USER), 0L) - (from == null ? adopted : 0);
+          long withoutUser = stored(kind).usedBy(NO_USER) - (from == null ? adopted : 0);
           long half = (limit - withoutUser) / 2;
-          long own = usedByUser.getOrDefault(new Charge(kind, user), 0L) + (user.equals(from) ? 0 : adopted);
+          long own = stored(kind).usedBy(user) + (user.equals(from) ? 0 : adopted);
           if (own + more > half) {
             throw new OttlaException(ErrorCode.BUSY,
                 "One user may take at most half of a coordinator's memory for " + what + ": the request needs " + more

@@ -3,8 +3,6 @@ package io.ottla.broker.transaction.core;
 import io.ottla.broker.heap.HeapAccount;
 import io.ottla.common.error.ErrorCode;
 import io.ottla.common.error.OttlaException;
-import java.util.Map;
-import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.LongAdder;
 import org.jspecify.annotations.Nullable;
 
@@ -22,7 +20,6 @@ public final class TransactionMemory {
   private final HeapAccount open;
   private final HeapAccount idle;
   private final IdRetention retention;
-  private final Map<String, Long> openByUser = new ConcurrentHashMap<>();
   private final LongAdder rejectedKeys = new LongAdder();
 
   public TransactionMemory(HeapAccount open, HeapAccount idle, IdRetention retention) {
@@ -77,8 +74,7 @@ public final class TransactionMemory {
   long add(Transaction value, int sign) {
     long bytes = sign * sizeOf(value);
     if (value.state().isOpen()) {
-      open.add(bytes);
-      openByUser.merge(value.user(), bytes, (a, b) -> a + b == 0 ? null : a + b);
+      open.add(value.user(), bytes);
     } else {
       idle.add(bytes);
     }
@@ -96,8 +92,7 @@ public final class TransactionMemory {
     if (growth <= 0) {
       return;
     }
-    if (!open.fits(growth)
-        || (!after.user().isEmpty() && openByUser.getOrDefault(after.user(), 0L) + growth > open.limit() / 2)) {
+    if (!open.fits(growth) || (!after.user().isEmpty() && open.usedBy(after.user()) + growth > open.limit() / 2)) {
       throw ErrorCode.BUSY.exception(
           "The coordinator has no memory for more open transactions. Retry when other transactions have ended, or "
               + "increase the broker's heap.");

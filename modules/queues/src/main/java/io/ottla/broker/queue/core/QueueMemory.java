@@ -2,8 +2,6 @@ package io.ottla.broker.queue.core;
 
 import io.ottla.broker.heap.HeapAccount;
 import io.ottla.common.metadata.queue.QueueOwner;
-import java.util.Map;
-import java.util.concurrent.ConcurrentHashMap;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -17,7 +15,6 @@ public final class QueueMemory {
 
   private final HeapAccount account;
   private final boolean limitsOwners;
-  private final Map<String, Long> usedByOwner = new ConcurrentHashMap<>();
 
   private QueueMemory(HeapAccount account, boolean limitsOwners) {
     this.account = account;
@@ -49,7 +46,7 @@ public final class QueueMemory {
 
   /** Returns the memory of the owner whose queues use the most. */
   public long usedByLargestOwner() {
-    return usedByOwner.values().stream().mapToLong(Long::longValue).max().orElse(0);
+    return account.usedByLargestUser();
   }
 
   /** Returns the account, which a load also charges for the records that it holds. */
@@ -58,10 +55,7 @@ public final class QueueMemory {
   }
 
   void add(@Nullable QueueOwner owner, long bytes) {
-    account.add(bytes);
-    if (limitsOwners && owner != null && bytes != 0) {
-      usedByOwner.merge(owner.principal(), bytes, (before, more) -> before + more == 0 ? null : before + more);
-    }
+    account.add(limitsOwners && owner != null ? owner.principal() : null, bytes);
   }
 
   boolean allowsGrowth(@Nullable QueueOwner owner, long queueBytes) {
@@ -83,6 +77,6 @@ public final class QueueMemory {
   }
 
   private boolean isBelowHalf(@Nullable QueueOwner owner, long limit) {
-    return owner == null || usedByOwner.getOrDefault(owner.principal(), 0L) < limit / 2;
+    return owner == null || account.usedBy(owner.principal()) < limit / 2;
   }
 }
