@@ -10,15 +10,12 @@ import io.ottla.broker.remote.status.RemoteStatus;
 import io.ottla.common.disk.DirectoryIo;
 import io.ottla.common.error.ErrorCode;
 import io.ottla.common.error.OttlaException;
-import io.ottla.common.process.NodeThreads;
-import io.ottla.common.time.MonotonicClock;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.UncheckedIOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 
@@ -34,20 +31,24 @@ final class ChunkCache implements AutoCloseable {
 
   private final Source source;
   private final ReadLimits limits;
+  private final DownloadScheduler scheduler;
+  private final DownloadScheduler.Pool cleanup;
   private final ChunkFiles files;
   private final DirectoryIo io;
   private final Downloads<Chunk, ChunkFiles.Stored> chunks;
 
-  ChunkCache(Source source, Path directory, ReadLimits limits, MonotonicClock clock,
+  ChunkCache(Source source, Path directory, ReadLimits limits, DownloadScheduler scheduler,
       DownloadFailure.Reporter reporter) {
     this.source = source;
     this.limits = limits;
+    this.scheduler = scheduler;
     this.files = new ChunkFiles(directory);
-    this.io = new DirectoryIo(directory.toString(), clock);
+    this.io = new DirectoryIo(directory.toString(), scheduler.clock());
     this.chunks = new Downloads<>(new Downloads.Shape<>("ottla-remote-read", limits.threads(), limits.cacheBytes(),
         Math.clamp(2 * (limits.cacheBytes() / limits.chunkBytes()), MIN_ENTRIES, Integer.MAX_VALUE),
-        ChunkFiles.Stored::length, stored -> ChunkFiles.delete(stored.path())), clock, limits.retryMs(), reporter);
-    NodeThreads.start("ottla-remote-cache", files::deleteOld); // a slow disk must not delay the broker's start
+        ChunkFiles.Stored::length, stored -> ChunkFiles.delete(stored.path())), scheduler, limits.retryMs(), reporter);
+    this.cleanup = scheduler.newPool("ottla-remote-cache", 1);
+    cleanup.execute(files::deleteOld); // a slow disk must not delay the broker's start
   }
 
   Chunk chunkAt(RemoteObject object, long position) {
@@ -120,7 +121,7 @@ final class ChunkCache implements AutoCloseable {
     }
     return new RemotePending(ErrorCode.REMOTE_READ_PENDING,
         "The records are in tiered storage, and the broker must download them again. Retry the request.",
-        new CompletableFuture<Boolean>().completeOnTimeout(true, limits.retryMs() / 10, TimeUnit.MILLISECONDS));
+        scheduler.after(limits.retryMs() / 10));
   }
 
   /** Starts a download unless the chunk is known, and returns whether it has started. */
@@ -164,5 +165,6 @@ final class ChunkCache implements AutoCloseable {
   @Override
   public void close() {
     chunks.close();
+    cleanup.close();
   }
 }

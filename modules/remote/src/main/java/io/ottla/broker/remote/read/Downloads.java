@@ -2,16 +2,12 @@ package io.ottla.broker.remote.read;
 
 import io.ottla.broker.partition.RemotePending;
 import io.ottla.common.error.ErrorCode;
-import io.ottla.common.process.NodeThreads;
 import io.ottla.common.time.MonotonicClock;
 import java.util.ArrayList;
 import java.util.Iterator;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.LinkedBlockingQueue;
-import java.util.concurrent.ThreadPoolExecutor;
-import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 import java.util.function.ToLongFunction;
@@ -27,8 +23,6 @@ final class Downloads<K, V> implements AutoCloseable {
   /** After this time, a failure no longer predicts the result of the next attempt. */
   private static final long FORGET_FAILURE_MS = 30_000;
   private static final int QUEUED_PER_THREAD = 3;
-  private static final long IDLE_THREAD_SECONDS = 60;
-  private static final long CLOSE_WAIT_MS = 1_000;
 
   /**
    * @param name the name of the threads
@@ -50,10 +44,11 @@ final class Downloads<K, V> implements AutoCloseable {
   }
 
   private final Shape<V> shape;
+  private final DownloadScheduler scheduler;
   private final MonotonicClock clock;
   private final long retryMs;
   private final DownloadFailure.Reporter reporter;
-  private final ThreadPoolExecutor threads;
+  private final DownloadScheduler.Pool threads;
   private final LinkedHashMap<K, Entry> entries = new LinkedHashMap<>(16, 0.75f, true);
   private CompletableFuture<Boolean> anyEnded = new CompletableFuture<>();
   private long bytes;
@@ -61,14 +56,13 @@ final class Downloads<K, V> implements AutoCloseable {
   /** When a download last succeeded, or the first of the current downloads was requested. */
   private long progressMs;
 
-  Downloads(Shape<V> shape, MonotonicClock clock, long retryMs, DownloadFailure.Reporter reporter) {
+  Downloads(Shape<V> shape, DownloadScheduler scheduler, long retryMs, DownloadFailure.Reporter reporter) {
     this.shape = shape;
-    this.clock = clock;
+    this.scheduler = scheduler;
+    this.clock = scheduler.clock();
     this.retryMs = retryMs;
     this.reporter = reporter;
-    threads = new ThreadPoolExecutor(shape.threads(), shape.threads(), IDLE_THREAD_SECONDS, TimeUnit.SECONDS,
-        new LinkedBlockingQueue<>(), NodeThreads.daemons(shape.name()), new ThreadPoolExecutor.DiscardPolicy());
-    threads.allowCoreThreadTimeOut(true);
+    this.threads = scheduler.newPool(shape.name(), shape.threads());
   }
 
   /**
@@ -200,7 +194,7 @@ final class Downloads<K, V> implements AutoCloseable {
       entry.failure = failure;
       entry.sinceMs = clock.millis();
       if (value == null) {
-        entry.next = new CompletableFuture<Boolean>().completeOnTimeout(true, retryMs, TimeUnit.MILLISECONDS);
+        entry.next = scheduler.after(retryMs);
       } else {
         progressMs = entry.sinceMs;
       }
@@ -232,14 +226,8 @@ final class Downloads<K, V> implements AutoCloseable {
     return evicted;
   }
 
-  /** Waits briefly for the interrupted downloads, which could otherwise still create files in the cache. */
   @Override
   public void close() {
-    threads.shutdownNow();
-    try {
-      var _ = threads.awaitTermination(CLOSE_WAIT_MS, TimeUnit.MILLISECONDS);
-    } catch (InterruptedException e) {
-      Thread.currentThread().interrupt();
-    }
+    threads.close();
   }
 }

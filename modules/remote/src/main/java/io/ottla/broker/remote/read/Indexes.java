@@ -5,7 +5,6 @@ import io.ottla.broker.remote.format.ObjectMeta;
 import io.ottla.broker.remote.format.PageEntry;
 import io.ottla.broker.remote.format.RemoteObject;
 import io.ottla.broker.remote.store.Manifests;
-import io.ottla.common.time.MonotonicClock;
 import java.util.List;
 import java.util.function.Supplier;
 
@@ -23,10 +22,10 @@ final class Indexes implements AutoCloseable {
   private final Manifests manifests;
   private final Downloads<Object, Object> cache;
 
-  Indexes(Manifests manifests, ReadLimits limits, MonotonicClock clock, DownloadFailure.Reporter reporter) {
+  Indexes(Manifests manifests, ReadLimits limits, DownloadScheduler scheduler, DownloadFailure.Reporter reporter) {
     this.manifests = manifests;
     this.cache = new Downloads<>(new Downloads.Shape<>("ottla-remote-index", THREADS, limits.heapBytes(),
-        (int) (limits.heapBytes() / ENTRY_BYTES), Indexes::heapBytes, _ -> {}), clock, limits.retryMs(), reporter);
+        (int) (limits.heapBytes() / ENTRY_BYTES), Indexes::heapBytes, _ -> {}), scheduler, limits.retryMs(), reporter);
   }
 
   private static long heapBytes(Object value) {

@@ -35,10 +35,16 @@ public final class RemoteReader implements RemoteRecords, AutoCloseable {
   /** @param directory the chunk cache, whose chunks are deleted */
   public RemoteReader(Bucket bucket, Manifests manifests, RateLimit rate, RemoteStatus status, Path directory,
       ReadLimits limits, MonotonicClock clock) {
+    this(bucket, manifests, rate, status, directory, limits, new DownloadThreads(clock));
+  }
+
+  RemoteReader(Bucket bucket, Manifests manifests, RateLimit rate, RemoteStatus status, Path directory,
+      ReadLimits limits, DownloadScheduler scheduler) {
+    MonotonicClock clock = scheduler.clock();
     DownloadFailure.Reporter reporter = new DownloadFailure.Reporter(status, clock);
-    this.indexes = new Indexes(manifests, limits, clock, reporter);
+    this.indexes = new Indexes(manifests, limits, scheduler, reporter);
     this.chunks =
-        new ChunkCache(new ChunkCache.Source(bucket, rate, indexes, status), directory, limits, clock, reporter);
+        new ChunkCache(new ChunkCache.Source(bucket, rate, indexes, status), directory, limits, scheduler, reporter);
     this.prefetcher = new Prefetcher(chunks, limits, clock);
   }
 

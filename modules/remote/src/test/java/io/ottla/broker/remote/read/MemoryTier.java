@@ -27,21 +27,20 @@ public final class MemoryTier implements AutoCloseable {
 
   public final MemoryBucket bucket = new MemoryBucket();
   public final RemoteStatus status = new RemoteStatus(() -> 0);
-  /** The reader's clock. Downloads become overdue only when a test advances it. */
-  public final AtomicLong nowMs = new AtomicLong();
   /** The uploaded objects, in order. */
   public final List<RemoteObject> objects = new ArrayList<>();
   public final RemoteReader reader;
   private final int chunkBytes;
   private final AtomicLong random = new AtomicLong();
 
+  /** Downloads on real threads, for reads that block. The clock stands still, so no download becomes overdue. */
   public MemoryTier(Path cache) {
-    this(cache, new ReadLimits(1 << 20, 1 << 20, CHUNK_BYTES, 32, 5), RateLimit.NONE);
+    this(cache, new ReadLimits(1 << 20, 1 << 20, CHUNK_BYTES, 32, 5), RateLimit.NONE, new DownloadThreads(() -> 0));
   }
 
-  MemoryTier(Path cache, ReadLimits limits, RateLimit rate) {
+  MemoryTier(Path cache, ReadLimits limits, RateLimit rate, DownloadScheduler scheduler) {
     chunkBytes = limits.chunkBytes();
-    reader = new RemoteReader(bucket, new Manifests(bucket, 0), rate, status, cache, limits, nowMs::get);
+    reader = new RemoteReader(bucket, new Manifests(bucket, 0), rate, status, cache, limits, scheduler);
   }
 
   /** Uploads the log from its start, and returns the metadata that the leader would commit. */
@@ -59,11 +58,6 @@ public final class MemoryTier implements AutoCloseable {
         .write(directory, 0, 0, GENERATION, manifest, random::incrementAndGet).toLog(GENERATION);
     bucket.clearRequests();
     return committed;
-  }
-
-  /** Makes all downloads in progress overdue. */
-  public void passDeadline() {
-    nowMs.addAndGet(Downloads.OVERDUE_MS);
   }
 
   @Override

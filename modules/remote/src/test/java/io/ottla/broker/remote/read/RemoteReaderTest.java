@@ -2,7 +2,6 @@ package io.ottla.broker.remote.read;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
-import static org.awaitility.Awaitility.await;
 
 import io.ottla.broker.log.Batches;
 import io.ottla.broker.log.LogConfig;
@@ -27,15 +26,13 @@ import java.io.IOException;
 import java.io.RandomAccessFile;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
-import java.util.Set;
 import java.util.UUID;
-import java.util.concurrent.Callable;
-import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.BooleanSupplier;
+import java.util.function.Supplier;
 import java.util.stream.LongStream;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -52,10 +49,12 @@ class RemoteReaderTest {
   private static final int BATCHES = 200;
   private static final int SIZE = Batches.of("a").remaining();
   private static final int BULK = 1 << 20;
-  private static final long WAIT_MS = 60_000;
+  private static final long RETRY_MS = 500;
+  private static final int MAX_STEPS = 100;
 
   @TempDir
   private Path root;
+  private final ManualDownloads scheduler = new ManualDownloads();
   private final AtomicLong limitedBytes = new AtomicLong();
   @SuppressWarnings("NullAway.Init") // each test calls start
   private MemoryTier tier;
@@ -73,8 +72,45 @@ class RemoteReaderTest {
     for (int i = 0; i < BATCHES; i++) {
       log.appender().appendAsLeader(Batches.of("a"), 0, Batches.NOW);
     }
-    tier = new MemoryTier(cache(), new ReadLimits(cacheBytes, 1 << 20, chunkBytes, 32, 5), limitedBytes::addAndGet);
+    tier = new MemoryTier(cache(), new ReadLimits(cacheBytes, 1 << 20, chunkBytes, 32, RETRY_MS),
+        limitedBytes::addAndGet, scheduler);
     manifest = Objects.requireNonNull(tier.upload(ID, log, BATCHES, objectBytes).manifest());
+    // The download of a chunk waits for its checksums, so they must arrive during the request for the chunk.
+    var _ = duringDataRequests(() -> indexDownloads().runAll());
+  }
+
+  private MemoryBucket.Fault duringDataRequests(Runnable action) {
+    return tier.bucket.before(request -> {
+      if (request.key().endsWith(".log")) {
+        action.run();
+      }
+    });
+  }
+
+  private ManualDownloads.ManualPool indexDownloads() {
+    return scheduler.pool("ottla-remote-index");
+  }
+
+  private ManualDownloads.ManualPool chunkDownloads() {
+    return scheduler.pool("ottla-remote-read");
+  }
+
+  /** Ends only one download of a chunk, so that reads also find prefetches that are in progress. */
+  private void step() {
+    indexDownloads().runAll();
+    chunkDownloads().runNext();
+    scheduler.advance(RETRY_MS);
+  }
+
+  private <T> T retry(Supplier<T> attempt) {
+    for (int i = 0; i < MAX_STEPS; i++) {
+      try {
+        return attempt.get();
+      } catch (RemotePending e) {
+        step();
+      }
+    }
+    return attempt.get();
   }
 
   @AfterEach
@@ -87,7 +123,7 @@ class RemoteReaderTest {
   }
 
   private RemoteRecords.Batches read(long offset, int maxBytes) {
-    return RemotePending.retry(WAIT_MS, () -> readNow(offset, maxBytes));
+    return retry(() -> readNow(offset, maxBytes));
   }
 
   private @Nullable ErrorCode errorAt(long offset) {
@@ -99,8 +135,11 @@ class RemoteReaderTest {
     }
   }
 
-  private static void eventually(Callable<Boolean> condition) {
-    await().pollInterval(Duration.ofMillis(2)).atMost(Duration.ofMillis(WAIT_MS)).until(condition);
+  private void stepUntil(BooleanSupplier condition) {
+    for (int i = 0; !condition.getAsBoolean(); i++) {
+      assertThat(i).as("steps").isLessThan(MAX_STEPS);
+      step();
+    }
   }
 
   private void assertReadsAll(int maxBytes, Runnable afterEach) {
@@ -111,6 +150,7 @@ class RemoteReaderTest {
       at = found.nextOffset();
       afterEach.run();
     }
+    scheduler.runAll();
     assertThat(offsets).isEqualTo(LongStream.range(0, BATCHES).boxed().toList());
   }
 
@@ -146,31 +186,30 @@ class RemoteReaderTest {
   @Test
   void aDownloadOutlivesTheReadsThatHaveGivenUp() {
     start(1 << 20, 1 << 16, 1 << 20);
-    try (MemoryBucket.Fault _ = tier.bucket.hang(request -> request.key().endsWith(".log"))) {
-      eventually(() -> errorAt(0) == ErrorCode.REMOTE_READ_PENDING && dataRequests() == 1);
-      tier.passDeadline();
+    stepUntil(() -> errorAt(0) == ErrorCode.REMOTE_READ_PENDING && chunkDownloads().overlapping() == 1);
+    try (MemoryBucket.Fault _ = duringDataRequests(() -> {
+      scheduler.advance(Downloads.OVERDUE_MS - 1);
+      assertThat(errorAt(0)).isEqualTo(ErrorCode.REMOTE_READ_PENDING);
+      scheduler.advance(1);
       for (int offset = 0; offset < 20; offset++) {
         assertThat(errorAt(offset)).isEqualTo(ErrorCode.REMOTE_STORAGE_UNAVAILABLE);
       }
+    })) {
+      scheduler.runAll();
     }
-    eventually(() -> tier.status.count(Counter.DOWNLOADED_BYTES) > 0);
-    assertThat(read(7, 1).nextOffset()).isEqualTo(8);
+    assertThat(readNow(7, 1).nextOffset()).isEqualTo(8);
     assertThat(dataRequests()).isEqualTo(1);
   }
 
   @Test
   void theWindowGrowsAcrossObjectsUntilThirtyTwoDownloadsOverlap() {
     start(1 << 20, 128, SIZE);
-    Set<String> first = Set.copyOf(tier.objects.subList(0, 4).stream().map(RemoteObject::key).toList());
-    Set<String> hanging = ConcurrentHashMap.newKeySet();
-    try (MemoryBucket.Fault _ = tier.bucket.hang(
-        request -> request.key().endsWith(".log") && !first.contains(request.key()) && hanging.add(request.key()))) {
-      // The window passes to the next object only if its page of the manifest is cached, so the reads are repeated.
-      eventually(() -> {
-        LongStream.range(0, 4).forEach(offset -> read(offset, BULK));
-        return hanging.size() == 32;
-      });
+    // The window passes to the next object only if its page of the manifest is cached, so the reads are repeated.
+    for (int i = 0; i < 20; i++) {
+      LongStream.range(0, 4).forEach(offset -> read(offset, BULK));
+      indexDownloads().runAll();
     }
+    assertThat(chunkDownloads().overlapping()).isEqualTo(32);
     assertReadsAll(BULK, () -> {});
     assertThat(dataRequests()).isEqualTo(BATCHES);
   }
@@ -179,6 +218,7 @@ class RemoteReaderTest {
   void aLookupOfOneRecordPrefetchesNothing() {
     start(1 << 20, 128, SIZE);
     read(50, 1);
+    scheduler.runAll();
     assertThat(tier.reader.cachedBytes()).isEqualTo(SIZE);
     assertThat(dataRequests()).isEqualTo(1);
   }
@@ -188,12 +228,27 @@ class RemoteReaderTest {
   void aFailingBucketIsUnavailableAndNeverCorrupt(String reason) {
     start(1 << 20, 128, 1_000);
     try (MemoryBucket.Fault _ = tier.bucket.fail(Reason.valueOf(reason), _ -> true)) {
-      eventually(() -> errorAt(0) != null && tier.status.count(Counter.READ_ERRORS) >= 3);
+      stepUntil(() -> errorAt(0) != null && tier.status.count(Counter.READ_ERRORS) >= 3);
       assertThat(errorAt(0)).isEqualTo(ErrorCode.REMOTE_STORAGE_UNAVAILABLE);
     }
     assertReadsAll(BULK, () -> {});
     assertThat(tier.status.count(Counter.CORRUPT_OBJECTS)).isZero();
     assertThat(tier.status.failure(Activity.READ)).isNull();
+  }
+
+  @Test
+  void aFailedDownloadIsRepeatedOnlyAfterThePause() {
+    start(1 << 20, 128, 1_000);
+    List<Integer> requests = new ArrayList<>();
+    try (MemoryBucket.Fault _ = tier.bucket.fail(Reason.UNAVAILABLE, _ -> true)) {
+      for (long ms : List.of(0L, RETRY_MS - 1, 1L)) {
+        scheduler.advance(ms);
+        assertThat(errorAt(0)).isNotNull();
+        scheduler.runAll();
+        requests.add(tier.bucket.requests().size());
+      }
+    }
+    assertThat(requests).containsExactly(1, 1, 2);
   }
 
   @ParameterizedTest
@@ -213,7 +268,7 @@ class RemoteReaderTest {
     assertThat(tier.status.count(Counter.CORRUPT_OBJECTS)).isEqualTo(1);
     assertThat(Objects.requireNonNull(tier.status.failure(Activity.READ)).message()).contains(key);
     tier.bucket.store(key, intact);
-    eventually(() -> errorAt(0) == null);
+    stepUntil(() -> errorAt(0) == null);
     assertReadsAll(BULK, () -> {});
   }
 
@@ -240,7 +295,7 @@ class RemoteReaderTest {
   void aCacheThatCannotBeWrittenMakesTheRecordsUnavailableAndIsNamed() throws IOException {
     Files.createFile(cache());
     start(1 << 20, 128, 1_000);
-    eventually(() -> errorAt(0) == ErrorCode.REMOTE_STORAGE_UNAVAILABLE);
+    stepUntil(() -> errorAt(0) == ErrorCode.REMOTE_STORAGE_UNAVAILABLE);
     assertThat(Objects.requireNonNull(tier.status.failure(Activity.READ)).message()).contains(cache().toString());
     Files.delete(cache());
     assertReadsAll(BULK, () -> {});
@@ -252,7 +307,8 @@ class RemoteReaderTest {
     Path old = Files.createFile(cache().resolve("1.chunk"));
     Path other = Files.createFile(cache().resolve("notes.txt"));
     start(1 << 20, 128, 1_000);
-    eventually(() -> !Files.exists(old));
+    scheduler.runAll();
+    assertThat(old).doesNotExist();
     assertThat(other).exists();
   }
 
@@ -266,8 +322,7 @@ class RemoteReaderTest {
   void onlyTheReturnedBufferIsCharged() {
     start(1 << 20, 128, 1_000);
     HeldMemory memory = HeldMemory.unlimited();
-    RemoteRecords.Batches found =
-        RemotePending.retry(WAIT_MS, () -> tier.reader.open(manifest).read(3, 5, BULK, true, memory));
+    RemoteRecords.Batches found = retry(() -> tier.reader.open(manifest).read(3, 5, BULK, true, memory));
     assertThat(found.nextOffset()).isBetween(4L, 5L);
     assertThat(memory.bytes()).isEqualTo(found.bytes().capacity());
     assertThat(tier.reader.open(manifest).read(3, 5, SIZE - 1, false, memory).bytes().hasRemaining()).isFalse();
