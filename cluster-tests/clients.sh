@@ -1,7 +1,7 @@
 #!/usr/bin/env bash
 # Generates Java, Python and TypeScript clients from the OpenAPI description and checks that they compile. Each client
 # then creates a topic, produces a record and consumes it. If the tools for a language are missing, the script skips
-# that language and reports it at the end.
+# that language and reports it at the end. If REQUIRE_TOOLS is set, the script then fails.
 #   cluster-tests/clients.sh [options of `ottla up`]
 #   OTTLA_URL=http://host:8082   use a running broker instead of starting a cluster; the topics java, python and
 #                                typescript must not exist
@@ -67,3 +67,4 @@ for language in java python typescript; do
   esac
 done
 echo "passed: ${passed[*]:-none}; skipped because tools are missing: ${skipped[*]:-none}"
+[ -z "${REQUIRE_TOOLS:-}" ] || [ ${#skipped[@]} -eq 0 ]

@@ -1,7 +1,6 @@
 package io.ottla.cluster;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.ottla.cli.client.HttpTransport;
 import io.ottla.cli.security.ClientCredentials;
@@ -64,7 +63,6 @@ class AlertsIT {
 
   @Test
   void eachAlertFiresWhenItShould() throws IOException, InterruptedException {
-    assumeTrue(Prometheus.isInstalled(), "Debian's package prometheus is not installed");
     String rules = Files.readString(ClusterHarness.projectRoot().resolve("monitoring/alerts.yml"))
         .replaceAll("for: \\w+", "for: 1s").replace("[15m:1m]", "[1m:5s]")
         .replace("{result=\"failure\"}[5m]", "{result=\"failure\"}[10s]");

@@ -2,11 +2,10 @@ package io.ottla.cluster;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import com.sun.net.httpserver.HttpServer;
-import io.ottla.cluster.kit.BrokerApi.KeyedValue;
 import io.ottla.cluster.kit.BrokerApi;
+import io.ottla.cluster.kit.BrokerApi.KeyedValue;
 import io.ottla.cluster.kit.ClusterHarness;
 import io.ottla.cluster.kit.Node;
 import io.ottla.cluster.kit.Programs;
@@ -69,8 +68,7 @@ class BrowserTailIT {
 
   @BeforeAll
   static void requireChromium() {
-    assumeTrue(System.getenv("REQUIRE_CHROMIUM") != null || Programs.isInstalled("chromium"),
-        "chromium is not installed");
+    Programs.require("chromium");
   }
 
   private static HttpServer site() {

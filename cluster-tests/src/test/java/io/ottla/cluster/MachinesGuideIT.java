@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.ottla.cluster.kit.ClusterHarness;
 import io.ottla.cluster.kit.FreePorts;
+import io.ottla.cluster.kit.Programs;
 import io.ottla.cluster.kit.Release;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -35,7 +36,6 @@ import org.springframework.util.FileSystemUtils;
 @EnabledOnOs(OS.LINUX)
 class MachinesGuideIT {
   private static final Pattern PORT = Pattern.compile("(?<=[:=])(8082|909[0-4])\\b");
-  private static final Path SYSTEMD_ANALYZE = Path.of("/usr/bin/systemd-analyze");
   private static final String USER_HOME = "export HOME=$PWD/user\n";
   private static final String CONNECT = "Connect as the administrator";
   private static final int MINUTES = 4;
@@ -139,9 +139,9 @@ class MachinesGuideIT {
   }
 
   private void verifyUnit() throws Exception {
-    if (Files.isExecutable(SYSTEMD_ANALYZE)) {
+    if (Programs.isAvailable("systemd-analyze")) {
       Files.writeString(place.resolve("ottla@broker.service"), rooted(machine(1), unit(machine(1))));
-      assertThat(run(place, SYSTEMD_ANALYZE + " verify --man=no ./ottla@broker.service", 0))
+      assertThat(run(place, "systemd-analyze verify --man=no ./ottla@broker.service", 0))
           .doesNotContain("ottla@broker.service:");
     }
   }

@@ -1,7 +1,6 @@
 package io.ottla.cluster;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import io.ottla.cluster.kit.BrokerApi.KeyedValue;
@@ -43,7 +42,6 @@ class MonitoringIT {
 
   @Test
   void everyPanelHasDataAndNoAlertFires() throws IOException {
-    assumeTrue(Prometheus.isInstalled(), "Debian's package prometheus is not installed");
     try (Prometheus prometheus = Prometheus.start(home, cluster.nodes(),
         Files.readString(MONITORING.resolve("alerts.yml")))) {
       Node broker = cluster.brokers().getFirst();

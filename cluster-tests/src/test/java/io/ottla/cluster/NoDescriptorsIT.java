@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.ottla.cluster.kit.BrokerApi.KeyedValue;
 import io.ottla.cluster.kit.ClusterHarness;
 import io.ottla.cluster.kit.Node;
+import io.ottla.cluster.kit.Programs;
 import io.ottla.cluster.kit.SharedCluster;
 import io.ottla.cluster.kit.TopicOutcome;
 import io.ottla.cluster.kit.UnansweredException;
@@ -33,7 +34,6 @@ import org.junit.jupiter.api.extension.RegisterExtension;
 @EnabledIf("canLimitProcesses")
 @Tag("faults")
 class NoDescriptorsIT {
-  private static final Path PRLIMIT = Path.of("/usr/bin/prlimit");
   private static final int CONNECTIONS = 80;
   private static final long ENOUGH = 1_000;
   private static final Duration CALL = Duration.ofSeconds(2);
@@ -46,7 +46,7 @@ class NoDescriptorsIT {
   private final ClusterHarness cluster = SHARED.cluster();
 
   static boolean canLimitProcesses() {
-    return Files.isExecutable(PRLIMIT);
+    return Programs.isAvailable("prlimit");
   }
 
   @Test
@@ -113,7 +113,7 @@ class NoDescriptorsIT {
   }
 
   private static void limit(Node node, long descriptors) throws IOException, InterruptedException {
-    int status = new ProcessBuilder(PRLIMIT.toString(), "--pid", Long.toString(node.pid()),
+    int status = new ProcessBuilder("prlimit", "--pid", Long.toString(node.pid()),
         "--nofile=" + descriptors + ":").inheritIO().start().waitFor();
     assertThat(status).isZero();
   }

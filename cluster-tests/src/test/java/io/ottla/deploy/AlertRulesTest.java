@@ -1,11 +1,10 @@
 package io.ottla.deploy;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
-import io.ottla.cluster.kit.Prometheus;
+import io.ottla.cluster.kit.Programs;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -66,7 +65,7 @@ class AlertRulesTest {
 
   @Test
   void theTestsOfTheAlertsPass() throws IOException, InterruptedException {
-    assumeTrue(Prometheus.isInstalled(), "Debian's package prometheus is not installed");
+    Programs.require("promtool");
     Process promtool = new ProcessBuilder("promtool", "test", "rules",
         AlertRules.MONITORING.resolve("alerts-test.yml").toString()).redirectErrorStream(true).start();
     String said = new String(promtool.getInputStream().readAllBytes(), StandardCharsets.UTF_8);

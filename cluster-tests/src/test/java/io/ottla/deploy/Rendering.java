@@ -8,6 +8,7 @@ import io.fabric8.kubernetes.api.model.Container;
 import io.fabric8.kubernetes.api.model.EnvVar;
 import io.fabric8.kubernetes.api.model.HasMetadata;
 import io.fabric8.kubernetes.api.model.apps.StatefulSet;
+import io.ottla.cluster.kit.Programs;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;
@@ -29,7 +30,6 @@ import java.util.TreeMap;
 record Rendering(String name, List<JsonNode> documents, List<HasMetadata> objects) {
   /** The least version of Kubernetes that the manifests are for. */
   static final String KUBERNETES = "1.30.0";
-  static final Path KUBECTL = Path.of("/usr/bin/kubectl");
   static final Path K8S = Path.of(System.getProperty("ottla.root", ".."), "k8s").toAbsolutePath().normalize();
   /** Each way to deploy, as kustomization and as values of the chart, and the rendering that both must give. */
   private static final Map<String, List<String>> VALUES = Map.of("", List.of(), "overlays/dev",
@@ -57,8 +57,9 @@ record Rendering(String name, List<JsonNode> documents, List<HasMetadata> object
   }
 
   static boolean toolsAreThere() {
-    return Files.isExecutable(KUBECTL) && System.getProperty("os.name").equals("Linux")
-        && System.getProperty("os.arch").equals("amd64");
+    return Programs.isAvailable("kubectl") && Programs.isAvailable(
+        System.getProperty("os.name").equals("Linux") && System.getProperty("os.arch").equals("amd64"),
+        "Helm's native library needs Linux on amd64");
   }
 
   static List<Pair> pairs() {
@@ -99,7 +100,7 @@ record Rendering(String name, List<JsonNode> documents, List<HasMetadata> object
 
   private static String build(Path folder) {
     try {
-      Process kubectl = new ProcessBuilder(KUBECTL.toString(), "kustomize", folder.toString())
+      Process kubectl = new ProcessBuilder("kubectl", "kustomize", folder.toString())
           .redirectError(ProcessBuilder.Redirect.INHERIT).start();
       return new String(kubectl.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
     } catch (IOException e) {

@@ -2,6 +2,7 @@ package io.ottla.deploy;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.ottla.cluster.kit.Programs;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -24,7 +25,6 @@ import org.junit.jupiter.params.provider.ValueSource;
 @Execution(ExecutionMode.CONCURRENT)
 @Tag("operations")
 class RolloutTest {
-  private static final Path KUBECTL = Path.of("/usr/bin/kubectl");
   @TempDir
   private Path place = Path.of(".");
   private FakeKubernetes kubernetes;
@@ -34,7 +34,7 @@ class RolloutTest {
   }
 
   static boolean kubectlIsInstalled() {
-    return Files.isExecutable(KUBECTL);
+    return Programs.isAvailable("kubectl");
   }
 
   @BeforeEach
@@ -48,9 +48,9 @@ class RolloutTest {
           read -r _ status _ <&3
           case $status in 200) exit 0 ;; 501) exit 2 ;; *) echo "orders:0 would lose its leader"; exit 1 ;; esac
         else
-          exec %2$s --server http://127.0.0.1:%1$d --cache-dir %3$s/cache "$@"
+          exec '%2$s' --server http://127.0.0.1:%1$d --cache-dir %3$s/cache "$@"
         fi
-        """.formatted(kubernetes.port(), KUBECTL, place);
+        """.formatted(kubernetes.port(), Programs.require("kubectl"), place);
     Files.writeString(place.resolve("kubectl"), wrapper);
     Files.setPosixFilePermissions(place.resolve("kubectl"), PosixFilePermissions.fromString("rwxr-xr-x"));
   }

@@ -2,13 +2,13 @@ package io.ottla.cluster.kafka;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
-import static org.junit.jupiter.api.Assumptions.abort;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import io.ottla.cluster.kit.ClusterHarness;
 import io.ottla.cluster.kit.InProcessCli;
 import io.ottla.cluster.kit.Node;
+import io.ottla.cluster.kit.Programs;
 import io.ottla.cluster.kit.SharedCluster;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -207,15 +207,10 @@ class ScramIT {
 
   private static String kcat(ScramMechanism mechanism, String name, String password, int seconds) throws Exception {
     Path output = home.resolve("kcat.out");
-    Process kcat;
-    try {
-      kcat = new ProcessBuilder("kcat", "-L", "-m", Integer.toString(seconds), "-b",
-          SHARED.cluster().bootstrapServers(), "-X", "security.protocol=SASL_PLAINTEXT", "-X",
-          "sasl.mechanism=" + mechanism.mechanismName(), "-X", "sasl.username=" + name, "-X",
-          "sasl.password=" + password).redirectErrorStream(true).redirectOutput(output.toFile()).start();
-    } catch (IOException e) {
-      return abort("kcat is not installed");
-    }
+    Process kcat = new ProcessBuilder(Programs.require("kcat").toString(), "-L", "-m", Integer.toString(seconds), "-b",
+        SHARED.cluster().bootstrapServers(), "-X", "security.protocol=SASL_PLAINTEXT", "-X",
+        "sasl.mechanism=" + mechanism.mechanismName(), "-X", "sasl.username=" + name, "-X",
+        "sasl.password=" + password).redirectErrorStream(true).redirectOutput(output.toFile()).start();
     try {
       assertThat(kcat.waitFor(2, TimeUnit.MINUTES)).isTrue();
       return Files.readString(output);

@@ -29,17 +29,13 @@ public final class Prometheus implements AutoCloseable {
     guard.started(process.pid());
   }
 
-  /** Returns whether Prometheus is installed on this machine. */
-  public static boolean isInstalled() {
-    return Programs.isInstalled("prometheus");
-  }
-
   /**
-   * Starts Prometheus in an empty directory.
+   * Starts Prometheus in an empty directory. If it is not installed, {@link Programs} skips or fails the test.
    *
    * @param rules the project's alerting rules, or rules derived from them
    */
   public static Prometheus start(Path home, List<Node> nodes, String rules) throws IOException {
+    Programs.require("prometheus");
     Files.createDirectories(home);
     Files.writeString(home.resolve("alerts.yml"), rules);
     String targets = nodes.stream().map(node -> "'" + URI.create(node.managementUrl()).getAuthority() + "'")

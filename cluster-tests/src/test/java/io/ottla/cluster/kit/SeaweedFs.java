@@ -1,7 +1,5 @@
 package io.ottla.cluster.kit;
 
-import static org.junit.jupiter.api.Assumptions.assumeTrue;
-
 import io.ottla.broker.remote.s3.S3Bucket;
 import io.ottla.common.config.NodeSettings;
 import java.io.IOException;
@@ -48,12 +46,12 @@ public final class SeaweedFs {
 
   /** Returns whether the tests that need the server run. If it is required and missing, they fail. */
   public static boolean isAvailable() {
-    return System.getenv("REQUIRE_SEAWEEDFS") != null || Programs.isInstalled("weed");
+    return Programs.REQUIRED || Programs.find("weed").isPresent();
   }
 
   /** Returns the running server, or skips the test if SeaweedFS is not installed. */
   public static synchronized SeaweedFs shared() {
-    assumeTrue(isAvailable(), "SeaweedFS (weed) is not installed");
+    Programs.require("weed");
     if (shared == null) {
       SeaweedFs server = new SeaweedFs();
       try {

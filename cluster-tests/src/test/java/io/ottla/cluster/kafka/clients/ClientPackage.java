@@ -1,9 +1,9 @@
 package io.ottla.cluster.kafka.clients;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.ottla.cluster.kit.ClusterHarness;
+import io.ottla.cluster.kit.Programs;
 import java.io.ByteArrayOutputStream;
 import java.io.File;
 import java.io.IOException;
@@ -40,18 +40,11 @@ enum ClientPackage {
     this.id = id;
   }
 
-  /**
-   * Returns the package's directory. If the package is not installed, this method skips the test, or fails it if the
-   * environment variable {@code REQUIRED_KAFKA_CLIENTS} lists the package.
-   */
+  /** Returns the package's directory. If the package is not installed, {@link Programs} skips or fails the test. */
   Path require() {
     Path directory = ClusterHarness.projectRoot().resolve(".ottla/kafka-clients").resolve(id);
-    boolean installed = Files.exists(directory.resolve("installed"));
-    String message = "The package " + id + " is not installed. Run cluster-tests/kafka-clients/install.sh " + id;
-    if (List.of(System.getenv().getOrDefault("REQUIRED_KAFKA_CLIENTS", "").split(" ")).contains(id)) {
-      assertThat(installed).withFailMessage(message).isTrue();
-    }
-    assumeTrue(installed, message);
+    Programs.require(Files.exists(directory.resolve("installed")),
+        "The package " + id + " is not installed. Run cluster-tests/kafka-clients/install.sh " + id);
     return directory;
   }
 
