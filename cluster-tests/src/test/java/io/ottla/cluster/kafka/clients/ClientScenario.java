@@ -53,6 +53,17 @@ final class ClientScenario {
     }
   }
 
+  /** Runs only the first steps: the client produces once, consumes the records in a group, and commits. */
+  static void roundTrip(TestClient library, Observer cluster) throws Exception {
+    try (ClientProcess client = library.start(cluster.servers())) {
+      var scenario = new ClientScenario(library, client, cluster);
+      scenario.create();
+      scenario.produce("gzip");
+      scenario.consumeNewRecords();
+      client.finish();
+    }
+  }
+
   private void create() throws Exception {
     if (library.hasAdminCommands()) {
       client.execute("create", topic, 3);
