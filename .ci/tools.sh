@@ -3,7 +3,7 @@
 work=$PWD/.ottla/ci
 PATH=$work/node/bin:$PATH:$work/tools/bin:$work/seaweedfs/bin:$work/kubectl/bin
 # A test fails instead of being skipped if a program is missing.
-export OTTLA_REQUIRE_TOOLS=1 AWS_EC2_METADATA_DISABLED=true
+export REQUIRE_TOOLS=1 AWS_EC2_METADATA_DISABLED=true
 
 say() { printf '%s\n' "ci: $*" >&2; }
 
@@ -57,7 +57,9 @@ need_node() {
 need_test_programs() {
   local program
   need_maven
-  for program in prometheus jq python3 npm chromium; do need $program; done
+  for program in prometheus curl jq openssl python3 npm chromium; do need $program; done
+  need prlimit util-linux
+  need systemd-analyze systemd
   command -v weed >/dev/null || conda_install seaweedfs seaweedfs
   command -v kubectl >/dev/null || conda_install kubectl kubernetes-client
   cluster-tests/kafka-clients/install.sh

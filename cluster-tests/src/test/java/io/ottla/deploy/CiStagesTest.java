@@ -103,7 +103,8 @@ class CiStagesTest {
 
   @ParameterizedTest
   @ValueSource(strings = {"FaultInjectionIT", "GreedyClientsIT", "ExtremeRequestsIT", "NoDescriptorsIT",
-      "InjectedBugTest", "InjectedClusterBugTest", "SecurityCasesTest", "ClientTlsTest", ".*AccessApiTest"})
+      "InjectedBugTest", "InjectedClusterBugTest", "SecurityCasesTest", "ClientTlsTest", ".*AccessApiTest",
+      "ClientRoundTripIT"})
   void aSafetyTestRunsEveryTime(String name) {
     assertThat(TESTS).filteredOn(test -> test.type().matches(name)).isNotEmpty()
         .allSatisfy(test -> assertThat(stageOf(test)).isIn("tests", "faults"));
