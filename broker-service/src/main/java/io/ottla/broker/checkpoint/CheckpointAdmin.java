@@ -16,6 +16,7 @@ import io.ottla.common.security.access.Audit;
 import io.ottla.common.wire.admin.CompleteRestoreRequest;
 import io.ottla.formats.security.NodeSecret;
 import java.time.Instant;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
 import java.util.function.Function;
@@ -91,14 +92,18 @@ public final class CheckpointAdmin {
       throw ErrorCode.NOT_FOUND.exception(at.url() + " has no checkpoint of cluster " + clusterId + ".");
     }
     long before = memory.bytes();
-    Loaded loaded = at.store().firstValid(clusterId, names, size -> memory.hold(before + HEAP_PER_BYTE * size));
+    List<String> problems = new ArrayList<>();
+    Loaded loaded =
+        at.store().firstValid(clusterId, names, size -> memory.hold(before + HEAP_PER_BYTE * size), problems::add);
     if (loaded == null) {
       throw ErrorCode.REMOTE_OBJECT_CORRUPT
-          .exception("All " + names.size() + " checkpoints of cluster " + clusterId + " are corrupt.");
+          .exception("All " + names.size() + " checkpoints of cluster " + clusterId + " are corrupt."
+              + (problems.isEmpty() ? "" : " " + problems.getFirst()));
     }
     ArrayNode stale = loaded.json().withArrayProperty(CheckpointJson.STALE);
     names.stream().takeWhile(name -> !name.equals(loaded.name()))
         .forEach(name -> stale.add("The newer checkpoint " + name.key() + " is corrupt, so its changes are lost."));
+    problems.forEach(stale::add);
     at.secrets().encryptFor(loaded.json(), at.brokerSecrets().get());
     return loaded.json();
   }

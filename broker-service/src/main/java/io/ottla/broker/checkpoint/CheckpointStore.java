@@ -7,6 +7,7 @@ import io.ottla.broker.remote.bucket.Content;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
+import java.util.function.Consumer;
 import java.util.function.LongConsumer;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
@@ -77,10 +78,20 @@ public final class CheckpointStore {
    */
   @Nullable
   Loaded firstValid(String clusterId, List<Name> names, LongConsumer reserve) {
+    return firstValid(clusterId, names, reserve, _ -> {});
+  }
+
+  /** @param problems receives a sentence for each skipped checkpoint that has a valid checksum */
+  @Nullable
+  Loaded firstValid(String clusterId, List<Name> names, LongConsumer reserve, Consumer<String> problems) {
     for (Name name : names) {
       ObjectNode json = name.size() == 0 || name.size() > MAX_BYTES ? null : load(name, reserve);
       if (json != null && json.path("cluster_id").asText().equals(clusterId)) {
         return new Loaded(name, json);
+      }
+      if (json != null) {
+        problems.accept("In " + name.key() + ", the field cluster_id "
+            + (json.has("cluster_id") ? "names another cluster." : "is missing."));
       }
       LOG.warn("event=cluster_checkpoint_unreadable key={}", name.key());
     }

@@ -167,6 +167,14 @@ class CheckpointWriterTest {
   }
 
   @Test
+  void aCheckpointWithoutItsClusterIdIsReportedWithTheFieldName() {
+    cluster.store.put(MetadataLog.CLUSTER, 2, 2, CheckpointJson.object().put("format", 2));
+    assertThatThrownBy(cluster::newest).hasMessageContaining("cluster_id is missing");
+    cluster.store.put(MetadataLog.CLUSTER, 1, 1, CheckpointJson.object().put("cluster_id", MetadataLog.CLUSTER));
+    assertThat(cluster.newest().path("stale").toString()).contains("cluster_id is missing");
+  }
+
+  @Test
   void anUnavailableBucketIsNotMistakenForACorruptCheckpoint() throws InterruptedException {
     writeOffsets(2);
     String newest = cluster.store.list(MetadataLog.CLUSTER).getFirst().key();
