@@ -181,7 +181,8 @@ class BackupCommandsTest {
 
   private static String withScram(String security, String user, String salt) {
     return security.replaceFirst("}$", ",\"newScramCredentials\":[{\"user\":\"" + user
-        + "\",\"keyId\":null,\"mechanism\":\"SCRAM_SHA_256\",\"salt\":\"" + salt + "\"}]}");
+        + "\",\"keyId\":null,\"mechanism\":\"SCRAM_SHA_256\",\"salt\":\"" + salt
+        + "\",\"iterations\":4096,\"storedKey\":\"a\",\"serverKey\":\"b\"}]}");
   }
 
   @Test

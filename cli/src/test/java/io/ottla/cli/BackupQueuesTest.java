@@ -240,7 +240,7 @@ class BackupQueuesTest {
     @BeforeEach
     void backupAndCluster() throws IOException {
       Files.writeString(home.resolve("cluster.json"), """
-          {"format":1,"configs":{},"groups":[],
+          {"format":1,"cluster_id":"c0","configs":{},"groups":[],
            "topics":[{"name":"t","partitions":2,"replication_factor":1,"configs":{}},
                      {"name":"dead","partitions":1,"replication_factor":1,"configs":{}}],
            "queues":[{"name":"q",%s,"positions":[8]}],
@@ -308,6 +308,12 @@ class BackupQueuesTest {
       return outcome;
     }
 
+    private void addQueue(String fields) throws IOException {
+      edit("\"queues\":[", """
+          "queues":[{%s,"lease_ms":9000,"max_deliveries":2,"retry_delay_ms":0,"max_in_flight":3,"positions":[0]},
+          """.formatted(fields));
+    }
+
     private void edit(String from, String to) throws IOException {
       Path file = home.resolve("cluster.json");
       Files.writeString(file, Files.readString(file).replace(from, to));
@@ -365,7 +371,7 @@ class BackupQueuesTest {
 
     @Test
     void aNewerQueueNeverTakesTheNameOfAnOlderQueueThatHasFailed() throws IOException {
-      edit("\"queues\":[", "\"queues\":[{\"name\":\"q\",\"topic\":\"dead\",\"share_group\":true,\"positions\":[0]},");
+      addQueue("\"name\":\"q\",\"topic\":\"dead\",\"share_group\":true,\"dead_letter_topic\":null");
       SERVER.stubFor(put("/queues/q").willReturn(jsonResponse("{\"error_code\":40301}", 403)));
       assertThat(restore(ExitCode.PARTLY_DONE).err()).contains("the older queue q of topic t must be restored first");
       assertThat(changes()).containsOnlyOnce("PUT /queues/q");
@@ -384,7 +390,7 @@ class BackupQueuesTest {
 
     @Test
     void theQueuesOfAShareGroupAreRestoredAfterTheQueueWhoseNameTheyShare() throws IOException {
-      edit("\"queues\":[", "\"queues\":[{\"name\":\"q\",\"topic\":\"dead\",\"share_group\":true,\"positions\":[0]},");
+      addQueue("\"name\":\"q\",\"topic\":\"dead\",\"share_group\":true,\"dead_letter_topic\":null");
       SERVER.stubFor(put("/queues/q?share_group=true").willReturn(jsonResponse("{}", 201)));
       restore(ExitCode.OK);
       assertThat(SERVER.getAllServeEvents().reversed()).map(event -> event.getRequest().getUrl()).containsSubsequence(
@@ -412,13 +418,14 @@ class BackupQueuesTest {
       edit("\"positions\":[8]", """
           "positions":[7],"checkpoint":{"next_offsets":[13],"copies":[{"partition":0,"offset":4}],
            "unsettled":[{"partition":0,"offset":7,"due_at":99},{"partition":0,"offset":8},{"partition":0,"offset":12}],
-           "dead_letters":{"redrive_offsets":[5],"windows":[{"batch":1}],"late":[{"serial":32}],"signers":[
-             {"public_key":"old","end_offsets":[5],"shifts":[100]},
-             {"public_key":"own","end_offsets":[],"shifts":[]}]}}""");
+           "dead_letters":{"redrive_offsets":[5],"windows":[{"signer":"a","batch":1,"seen":1}],
+            "late":[{"signer":"a","serial":32}],"signers":[
+             {"queue_id":"a","public_key":"old","end_offsets":[5],"shifts":[100]},
+             {"queue_id":"b","public_key":"own","end_offsets":[],"shifts":[]}]}}""");
       try (OutputStream records = new GZIPOutputStream(Files.newOutputStream(home.resolve("topics/dead.ndjson.gz")))) {
         records.write("""
-            {"partition":0,"offset":4,"value":1}
-            {"partition":0,"offset":5,"value":1}
+            {"partition":0,"offset":4,"key":null,"value":1}
+            {"partition":0,"offset":5,"key":null,"value":1}
             """.getBytes(StandardCharsets.UTF_8));
       }
       SERVER.answer("/topics/dead/partitions/0/offsets", "{\"end_offset\":2}");
@@ -442,9 +449,11 @@ class BackupQueuesTest {
           .withRequestBody(equalToJson("{\"start\":\"restore\"," + QUEUE + "}")));
       assertThat(checkpoints()).containsExactly("{copies:[{partition:0,offset:0}]}",
           "{unsettled:[{partition:0,offset:0,due_at:99},{partition:0,offset:2}]}",
-          "{next_offsets:[3,0],dead_letters:{end_offsets:[2],redrive_offsets:[1],windows:[{batch:1}],"
-              + "late:[{serial:32}],signers:["
-              + "{public_key:old,end_offsets:[1],shifts:[107,0]},{public_key:own,end_offsets:[2],shifts:[7,0]}]}}");
+          "{next_offsets:[3,0],dead_letters:{end_offsets:[2],redrive_offsets:[1],"
+              + "windows:[{signer:a,batch:1,seen:1}],"
+              + "late:[{signer:a,serial:32}],signers:["
+              + "{queue_id:a,public_key:old,end_offsets:[1],shifts:[107,0]},"
+              + "{queue_id:b,public_key:own,end_offsets:[2],shifts:[7,0]}]}}");
       assertThat(changes()).doesNotContain("POST /queues/q/seek");
     }
 
@@ -518,7 +527,7 @@ class BackupQueuesTest {
 
     @Test
     void aSharedDeadLetterTopicWaitsForTheQueuesOfOtherPausedTopics() throws IOException {
-      edit("\"queues\":[", "\"queues\":[{\"name\":\"r\",\"topic\":\"u\",\"dead_letter_topic\":\"dead\"},");
+      addQueue("\"name\":\"r\",\"topic\":\"u\",\"dead_letter_topic\":\"dead\"");
       pauseTopics();
       assertThat(restore(ExitCode.OK, "--only-queues", "--topic", "t").err()).contains("--only-queues --topic u`");
       assertThat(settingChanges("t")).hasSize(1);
@@ -572,7 +581,7 @@ class BackupQueuesTest {
     @Test
     void aSubscriptionIsPausedBeforeItGetsItsCheckpoint() throws IOException {
       edit("\"positions\":[12]", """
-          "positions":[9],"checkpoint":{"next_offsets":[13],"unsettled":[{"partition":0,"offset":9}]}""");
+          "positions":[9],"checkpoint":{"next_offsets":[13],"copies":[],"unsettled":[{"partition":0,"offset":9}]}""");
       SERVER.stubFor(post("/subscriptions/s/checkpoint").willReturn(okJson("{\"accepted\":1}")));
       assertThat(restore(ExitCode.OK, "--only-queues").out()).contains("whsec_new");
       SERVER.verify(putRequestedFor(urlPathEqualTo("/subscriptions/s"))

@@ -38,12 +38,16 @@ class BucketRestoreRepeatTest {
   private static final String COMPLETION = "/storage/clusters/c0/restored";
   private static final String CHECKPOINT = """
       {"checkpoint":{"format":2,"cluster_id":"c0","configs":{"num.partitions":"3"},%s
-       "security":{"users":[{"name":"alice","verifier":"v"}],"newAcls":[{"principal":"User:alice"}]},
+       "read_only_configs":{},"next_producer_id":0,
+       "security":{"users":[{"name":"alice","verifier":"v"}],"quotas":[],"newAcls":[{"principal":"User:alice",
+         "type":"TOPIC","name":"t","pattern":"LITERAL","host":"*","operation":"READ","permission":"ALLOW"}]},
        "groups":[{"group":"g","offsets":[{"topic":"prices","partition":1,"offset":7}]}],
        "topics":[{"name":"prices","id":"x","partitions":2,"replication_factor":1,"configs":{"cleanup.policy":"compact"},
          "remote":{"kind":"COPY","origins":[],"logs":[]}},
         {"name":"orders","id":"y","partitions":2,"replication_factor":1,"configs":{},
          "remote":{"kind":"TIERED","origins":[],"logs":[]}}]}}""";
+  private static final String LIMITS = """
+      "lease_ms":9000,"max_deliveries":2,"retry_delay_ms":0,"max_in_flight":3""";
 
   @RegisterExtension
   private static final StubbedServer SERVER = new StubbedServer();
@@ -186,7 +190,8 @@ class BucketRestoreRepeatTest {
   @Test
   void aQueueWaitsForItsStalledTopicOrDeadLetterTopic() throws IOException {
     SERVER.answer("/storage/clusters/c0/checkpoint", CHECKPOINT.formatted("""
-        "queues":[{"name":"a","topic":"prices"},{"name":"b","topic":"orders","dead_letter_topic":"prices"}],"""));
+        "queues":[{"name":"a","topic":"prices","dead_letter_topic":null,%s},
+         {"name":"b","topic":"orders","dead_letter_topic":"prices",%s}],""".formatted(LIMITS, LIMITS)));
     SERVER.stubFor(get(urlPathMatching("/queues/[ab]"))
         .willReturn(jsonResponse("{\"error_code\":40410,\"message\":\"no queue\"}", 404)));
     SERVER.answer("/topics/prices", "{}");
@@ -228,7 +233,8 @@ class BucketRestoreRepeatTest {
   @Test
   void aRepeatThatCompletesAPausedTopicRestoresNothingElse() throws IOException {
     SERVER.answer("/storage/clusters/c0/checkpoint", CHECKPOINT.formatted("""
-        "registry":{},"queues":[{"name":"a","topic":"orders"}],"group_configs":[{"group_id":"g","configs":{}}],"""));
+        "registry":{"nextId":1,"schemas":[],"subjects":[]},"group_configs":[{"group_id":"g","configs":{}}],
+        "queues":[{"name":"a","topic":"orders","dead_letter_topic":null,%s}],""".formatted(LIMITS)));
     completed(true);
     existing(List.of("prices"), "prices");
     restore(ExitCode.OK, "");

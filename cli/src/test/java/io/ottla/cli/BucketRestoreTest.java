@@ -35,7 +35,7 @@ class BucketRestoreTest {
     SERVER.answer("/storage/clusters", """
         {"url":"s3://logs","cluster_id":"c1","clusters":[{"cluster_id":"c0"}]}""");
     SERVER.answer("/storage/clusters/c0/checkpoint", """
-        {"checkpoint":{"format":2,"cluster_id":"c0","configs":{},
+        {"checkpoint":{"format":2,"cluster_id":"c0","configs":{},"read_only_configs":{},"next_producer_id":0,
          "groups":[{"group":"g","offsets":[{"topic":"t","partition":0,"offset":15}]}],
          "topics":[{"name":"t","id":"x","partitions":1,"replication_factor":1,"configs":{},
           "remote":{"kind":"TIERED","origins":[],"logs":[{"generation":1,"start_offset":0,"end_offset":20}]}}]}}""");

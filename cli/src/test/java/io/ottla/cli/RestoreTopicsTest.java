@@ -105,6 +105,16 @@ class RestoreTopicsTest {
   }
 
   @Test
+  void aMissingFieldFailsTheRestoreBeforeAnyChange() throws IOException {
+    Path file = backup.resolve("cluster.json");
+    Files.writeString(file, Files.readString(file).replace("\"offset\"", "\"position\""));
+    Outcome outcome = restore();
+    assertThat(outcome.exitCode()).isEqualTo(ExitCode.FAILED);
+    assertThat(outcome.err()).contains("nothing was restored", ".groups[0].offsets[0].offset is missing");
+    assertThat(SERVER.getAllServeEvents()).allMatch(event -> event.getRequest().getMethod().getName().equals("GET"));
+  }
+
+  @Test
   void aSchemaIsRestoredAfterTheRecordsAndOnlyIntoAClusterThatSupportsIt() throws IOException {
     Path file = backup.resolve("cluster.json");
     Files.writeString(file, Files.readString(file).replace("\"name\":\"t\",", "\"name\":\"t\",\"schema\":\"false\","));

@@ -93,19 +93,20 @@ record BackupDirectory(Path path) {
     }
   }
 
-  /** Reads {@code cluster.json}, which contains everything except the records. */
+  /** Reads and validates {@code cluster.json}, which contains everything except the records. */
   JsonNode cluster() throws IOException {
     if (!Files.isRegularFile(clusterFile())) {
       throw new CommandFailure(ExitCode.NOT_FOUND, path + " does not contain a complete backup",
           "create a backup with `ottla backup`");
     }
     JsonNode cluster = Json.mapper().readTree(clusterFile().toFile());
-    int format = cluster.path("format").asInt();
+    int format = StoredFormat.number(cluster, clusterFile().toString());
     if (format != FORMAT && format != FORMAT_WITH_DELIVERY_SETTINGS) {
       throw new CommandFailure(ExitCode.FAILED, clusterFile() + " has format " + format + ", but this version "
           + "supports only the formats " + FORMAT + " and " + FORMAT_WITH_DELIVERY_SETTINGS,
           "restore it with the version that wrote it, or a newer one");
     }
+    StoredFormat.requireBackup(cluster, clusterFile().toString());
     return cluster;
   }
 }

@@ -105,14 +105,17 @@ final class BucketCheckpoints {
   }
 
   static ObjectNode open(ObjectNode cluster, boolean withUsers, Supplier<List<NodeSecret>> secrets) {
-    int format = cluster.path("format").asInt();
+    String source = "the checkpoint";
+    int format = StoredFormat.number(cluster, source);
     if (format != BackupDirectory.FORMAT_WITH_DELIVERY_SETTINGS) {
       throw new CommandFailure(ExitCode.FAILED, "this version does not support the checkpoint's format " + format,
           "restore it with the version that wrote it, or a newer one");
     }
+    StoredFormat.requireCheckpoint(cluster, source);
     JsonNode encrypted = cluster.remove("encrypted_credentials");
     if (withUsers && encrypted != null) {
       cluster.withObjectProperty(StoredCredentials.FIELD).setAll(decrypt(encrypted, id(cluster), secrets.get()));
+      StoredFormat.requireCredentials(cluster, source);
     }
     return cluster;
   }

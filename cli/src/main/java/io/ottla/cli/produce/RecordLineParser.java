@@ -79,7 +79,7 @@ public final class RecordLineParser {
       InputRecord parsed = parser.parse();
       Integer partition = parsed.partition();
       if (partition == null || parser.offset < 0) {
-        throw new BadLine(line, "it has no partition or no offset");
+        throw new BadLine(line, "it has no " + (partition == null ? "partition" : "offset"));
       }
       return new Summary(partition, parser.offset, parsed.timestamp(), parsed.bytes());
     } catch (BadLine e) {
@@ -196,6 +196,9 @@ public final class RecordLineParser {
     }
     if (!seen.contains("key") && !seen.contains("value")) {
       throw new BadLine(line, "it has neither a key nor a value", FIELDS);
+    }
+    if (fromBackup && !(seen.contains("key") && seen.contains("value"))) { // a backup writes a null explicitly
+      throw new BadLine(line, "it has no " + (seen.contains("key") ? "value" : "key"));
     }
     // A decoded null is a value and not a tombstone, and the header with the schema id describes only encoded bytes.
     return new InputRecord(line, keyDecoded && key == null ? jsonNull() : bytes("key", key, keyEncoding),

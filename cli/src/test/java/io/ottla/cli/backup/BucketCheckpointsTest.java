@@ -20,6 +20,8 @@ class BucketCheckpointsTest {
   private static final String URL = "s3://logs/prod";
   private static final List<NodeSecret> STORAGE = NodeSecret.parse("s".repeat(32));
   private static final List<NodeSecret> BROKERS = NodeSecret.parse("b".repeat(32));
+  private static final String USERS = """
+      {"users":[{"name":"alice","action":"CREATE","verifier":"v","enabled":true}],"newKeys":[]}""";
 
   private static ObjectNode listing(String... ids) {
     ObjectNode listing = Json.object().put("url", URL).put("cluster_id", "new");
@@ -31,10 +33,16 @@ class BucketCheckpointsTest {
   }
 
   private static ObjectNode checkpoint(List<NodeSecret> encryptedWith) {
-    ObjectNode checkpoint = Json.object().put("format", 2).put("cluster_id", "old");
-    checkpoint.putObject("security").putArray("newAcls").add("acl");
+    return checkpoint(encryptedWith, USERS);
+  }
+
+  private static ObjectNode checkpoint(List<NodeSecret> encryptedWith, String users) {
+    ObjectNode checkpoint = Json.object().put("format", 2).put("cluster_id", "old").put("next_producer_id", 0);
+    List.of("configs", "read_only_configs").forEach(checkpoint::putObject);
+    List.of("topics", "groups").forEach(checkpoint::putArray);
+    List.of("newAcls", "quotas").forEach(checkpoint.putObject("security")::putArray);
     encryptedWith.forEach(secret -> checkpoint.withArrayProperty("encrypted_credentials")
-        .add(SecretBox.encrypt(secret, "old", "{\"users\":[\"alice\"]}".getBytes(UTF_8), new SecureRandom())));
+        .add(SecretBox.encrypt(secret, "old", users.getBytes(UTF_8), new SecureRandom())));
     return checkpoint;
   }
 
@@ -65,7 +73,7 @@ class BucketCheckpointsTest {
     for (List<NodeSecret> secrets : List.of(STORAGE, BROKERS)) {
       ObjectNode opened =
           BucketCheckpoints.open(checkpoint(List.of(STORAGE.getFirst(), BROKERS.getFirst())), true, () -> secrets);
-      assertThat(opened.path("security").toString()).isEqualTo("{\"newAcls\":[\"acl\"],\"users\":[\"alice\"]}");
+      assertThat(opened.path("security").toString()).isEqualTo("{\"newAcls\":[],\"quotas\":[]," + USERS.substring(1));
     }
   }
 
@@ -74,7 +82,13 @@ class BucketCheckpointsTest {
     fails(() -> BucketCheckpoints.open(checkpoint(STORAGE), true, () -> BROKERS), "cannot be decrypted",
         "OTTLA_REMOTE_STORAGE_SECRET_FILE");
     assertThat(BucketCheckpoints.open(checkpoint(STORAGE), false, List::of).path("security").toString())
-        .isEqualTo("{\"newAcls\":[\"acl\"]}");
+        .isEqualTo("{\"newAcls\":[],\"quotas\":[]}");
+  }
+
+  @Test
+  void theDecryptedUsersAreValidated() {
+    fails(() -> BucketCheckpoints.open(checkpoint(STORAGE, USERS.replace("enabled", "active")), true, () -> STORAGE),
+        ".security.users[0].enabled is missing");
   }
 
   @Test

@@ -36,4 +36,12 @@ class TopicContentsTest {
     assertThatThrownBy(() -> scan(line(0, 0, 1) + line(0, 1, 1).substring(0, 40))).hasMessageStartingWith("line 2");
     assertThatThrownBy(() -> scan(line(2, 0, 1))).hasMessageContaining("partition 2");
   }
+
+  @Test
+  void aMissingFieldFailsTheScanByName() {
+    for (String field : Set.of("partition", "offset", "key", "value")) {
+      assertThatThrownBy(() -> scan(line(0, 0, 1).replaceFirst(",\"" + field + "\":\\w+", "")))
+          .hasMessageEndingWith("it has no " + field);
+    }
+  }
 }

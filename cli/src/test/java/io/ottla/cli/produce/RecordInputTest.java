@@ -81,7 +81,8 @@ class RecordInputTest {
 
   @Test
   void aBackupKeepsTimestampsThatLookLikeSeconds() {
-    assertThat(Parsed.of("{\"value\":1,\"timestamp\":1798279200}\n", InputOptions.BACKUP, false).records())
+    assertThat(Parsed.of("{\"key\":null,\"value\":1,\"timestamp\":1798279200}\n", InputOptions.BACKUP, false)
+        .records())
         .singleElement().extracting(InputRecord::timestamp).isEqualTo(1_798_279_200L);
   }
 }
