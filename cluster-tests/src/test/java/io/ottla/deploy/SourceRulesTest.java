@@ -18,7 +18,7 @@ class SourceRulesTest {
   private static final String TEXT_BLOCK = "\"".repeat(3);
   private static final Pattern UNBREAKABLE = Pattern.compile("^import |https?://\\S{60}");
   private static final Pattern USES_SEED_RANGE = Pattern.compile("SeedRange\\.configured\\(");
-  private static final Pattern READS_SEED_OPTION = Pattern.compile("get\\w+\\(\"ottla\\.sim\\.(seeds?|firstSeed)\"");
+  private static final Pattern READS_SEED_OPTION = Pattern.compile("get\\w+\\(\"ottla\\.sim\\.(seeds?|\\w+Seed)\"");
   private static final Pattern SIMULATION_METHOD = Pattern.compile("(?m)^ +@Tag\\(\"simulation\"\\)");
   private static final Pattern SIMULATION_CLASS = Pattern.compile("(?m)^@Tag\\(\"simulation\"\\)");
   private static final Map<Path, String> SOURCES = new TreeMap<>();

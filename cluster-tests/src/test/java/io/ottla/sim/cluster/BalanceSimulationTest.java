@@ -30,10 +30,9 @@ final class BalanceSimulationTest {
       SimCluster cluster = new SimCluster(seed, Production.AS_IT_IS, seeds.isReplay(), true);
       cluster.run();
       moves.add(cluster.automaticMoves());
+    }, runs -> {
+      assertThat(moves.sum()).isGreaterThan(2L * runs);
     });
-    if (seeds.checksCoverage()) {
-      assertThat(moves.sum()).isGreaterThan(2L * seeds.count());
-    }
   }
 
   @Tag("faults")

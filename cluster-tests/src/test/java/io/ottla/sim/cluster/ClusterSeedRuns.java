@@ -1,12 +1,12 @@
 package io.ottla.sim.cluster;
 
-import io.ottla.seeds.SeedRange;
 import io.ottla.sim.cluster.SimCluster.Result;
 import io.ottla.sim.cluster.SimCluster.SimulationFailure;
 import java.util.EnumMap;
 import java.util.Map;
 import java.util.NavigableMap;
 import java.util.TreeMap;
+import java.util.stream.LongStream;
 
 /**
  * Many seeds on all processors. A run belongs to one thread from beginning to end, so it is the same wherever and
@@ -27,13 +27,8 @@ final class ClusterSeedRuns {
   private long refused;
   private long recordsRead;
 
-  private ClusterSeedRuns() {
-  }
-
-  static ClusterSeedRuns of(SeedRange seeds) {
-    var all = new ClusterSeedRuns();
-    seeds.stream().parallel().forEach(all::run);
-    return all;
+  void runAll(LongStream seeds) {
+    seeds.parallel().forEach(this::run);
   }
 
   private void run(long seed) {

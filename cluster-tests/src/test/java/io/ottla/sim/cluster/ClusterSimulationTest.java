@@ -22,18 +22,20 @@ final class ClusterSimulationTest {
       System.out.println(run(range.first(), true));
       return;
     }
-    ClusterSeedRuns runs = ClusterSeedRuns.of(range);
-    System.out.println("cluster simulation: " + runs);
-    assertThat(runs.failures()).isEmpty();
-    if (!range.checksCoverage()) {
-      return;
-    }
-    long seeds = range.count();
-    // A simulation in which nothing happens keeps every invariant; make sure that things happened.
-    assertThat(runs.acknowledged()).isGreaterThan(50 * seeds);
-    assertThat(runs.elections()).isGreaterThan(3 * seeds);
-    assertThat(runs.recordsRead()).isGreaterThan(100 * seeds);
-    assertThat(runs.faults()).containsOnlyKeys(ClusterFaults.Kind.values());
+    ClusterSeedRuns runs = new ClusterSeedRuns();
+    range.forEachPart(part -> {
+      runs.runAll(part);
+      System.out.println("cluster simulation: " + runs);
+      assertThat(runs.failures()).isEmpty();
+    }, seeds -> {
+      // A simulation in which nothing happens keeps every invariant; make sure that things happened.
+      assertThat(runs.acknowledged()).isGreaterThan(50L * seeds);
+      assertThat(runs.elections()).isGreaterThan(3L * seeds);
+      assertThat(runs.recordsRead()).isGreaterThan(100L * seeds);
+      if (range.kind() == SeedRange.Kind.LARGE) {
+        assertThat(runs.faults()).containsOnlyKeys(ClusterFaults.Kind.values());
+      }
+    });
   }
 
   @Test

@@ -27,11 +27,10 @@ final class RegistrySimulationTest {
       returned.add(registrations.returned());
       conflicts.add(registrations.conflicts());
       kills.add(registrations.kills());
-    });
-    if (!SEEDS.isReplay()) {
-      assertThat(returned.sum()).isGreaterThan(10L * SEEDS.count());
+    }, runs -> {
+      assertThat(returned.sum()).isGreaterThan(10L * runs);
       assertThat(conflicts.sum()).isPositive();
       assertThat(kills.sum()).isPositive();
-    }
+    });
   }
 }

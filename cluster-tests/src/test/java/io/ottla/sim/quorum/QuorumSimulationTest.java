@@ -21,20 +21,20 @@ final class QuorumSimulationTest {
       System.out.println(run(range.first(), true));
       return;
     }
-    SeedRuns runs = SeedRuns.of(range);
-    System.out.println("quorum simulation: " + runs);
-    assertThat(runs.failures()).isEmpty();
-    if (!range.checksCoverage()) {
-      return;
-    }
-    long seeds = range.count();
-    // A simulation in which nothing happens keeps every invariant; make sure that things happened.
-    assertThat(runs.sum().elections()).isGreaterThan(3 * seeds);
-    assertThat(runs.sum().acknowledged()).isGreaterThan(30 * seeds);
-    assertThat(runs.sum().reads()).isGreaterThan(10 * seeds);
-    assertThat(runs.sum().voterChanges()).isGreaterThan(seeds);
-    assertThat(runs.sum().snapshotsInstalled()).isGreaterThan(seeds);
-    if (seeds >= 300) {
+    SeedRuns runs = new SeedRuns();
+    range.forEachPart(part -> {
+      runs.runAll(part);
+      System.out.println("quorum simulation: " + runs);
+      assertThat(runs.failures()).isEmpty();
+    }, seeds -> {
+      // A simulation in which nothing happens keeps every invariant; make sure that things happened.
+      assertThat(runs.sum().elections()).isGreaterThan(3L * seeds);
+      assertThat(runs.sum().acknowledged()).isGreaterThan(30L * seeds);
+      assertThat(runs.sum().reads()).isGreaterThan(10L * seeds);
+      assertThat(runs.sum().voterChanges()).isGreaterThan(seeds);
+      assertThat(runs.sum().snapshotsInstalled()).isGreaterThan(seeds);
+    });
+    if (range.count() >= 300) {
       assertThat(runs.faults()).containsOnlyKeys(FaultKind.values());
     }
   }

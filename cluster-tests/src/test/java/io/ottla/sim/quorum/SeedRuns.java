@@ -1,6 +1,5 @@
 package io.ottla.sim.quorum;
 
-import io.ottla.seeds.SeedRange;
 import io.ottla.sim.quorum.SimQuorum.Production;
 import io.ottla.sim.quorum.SimQuorum.Result;
 import io.ottla.sim.quorum.SimQuorum.SimulationFailure;
@@ -8,6 +7,7 @@ import java.util.EnumMap;
 import java.util.Map;
 import java.util.NavigableMap;
 import java.util.TreeMap;
+import java.util.stream.LongStream;
 
 /**
  * Many seeds on all processors. A run belongs to one thread from beginning to end, so it is the same wherever and
@@ -22,13 +22,8 @@ final class SeedRuns {
   private Result sum = new Result(0, 0, 0, 0, 0, 0, 0, 0, 0, 0, Map.of());
   private long runs;
 
-  private SeedRuns() {
-  }
-
-  static SeedRuns of(SeedRange seeds) {
-    var all = new SeedRuns();
-    seeds.stream().parallel().forEach(all::run);
-    return all;
+  void runAll(LongStream seeds) {
+    seeds.parallel().forEach(this::run);
   }
 
   private void run(long seed) {

@@ -135,11 +135,10 @@ class BalancePlannerTest {
 
       assertThat(plan(world).steps()).as("seed " + seed).isEmpty();
       assertThat(world.plan().running()).as("seed " + seed).isFalse();
-    });
-    if (SEEDS.checksCoverage()) {
+    }, _ -> {
       assertThat(reasons).contains(Reason.LOST_BROKER, Reason.RACK, Reason.FULL_DISK, Reason.TOPIC_REPLICAS,
           Reason.BROKER_REPLICAS, Reason.PREFERRED_LEADER);
-    }
+    });
   }
 
   @Test

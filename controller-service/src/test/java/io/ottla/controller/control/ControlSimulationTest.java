@@ -6,6 +6,7 @@ import io.ottla.common.metadata.MetadataRecord.UnregisterBroker;
 import io.ottla.seeds.SeedRange;
 import java.util.List;
 import java.util.concurrent.atomic.LongAdder;
+import java.util.stream.LongStream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
@@ -20,7 +21,6 @@ class ControlSimulationTest {
     LongAdder elections = new LongAdder();
     LongAdder moved = new LongAdder();
     LongAdder losses = new LongAdder();
-    LongAdder unregistered = new LongAdder();
     SEEDS.forEach(seed -> {
       ControlLife life = new ControlLife(seed, "sync");
       life.live();
@@ -28,16 +28,12 @@ class ControlSimulationTest {
       elections.add(life.leaderChanges);
       moved.add(life.moves.moved);
       losses.add(life.losses);
-      unregistered.add(life.cluster.log.stream().flatMap(List::stream).filter(UnregisterBroker.class::isInstance)
-          .count());
+    }, runs -> {
+      assertThat(commits.sum()).as("a run that commits nothing proves nothing").isGreaterThan(runs * 10L);
+      assertThat(elections.sum()).isGreaterThan(runs * 5L);
+      assertThat(moved.sum()).as("moves completed, cancelled or replaced").isGreaterThan(runs * 3L);
+      assertThat(losses.sum()).as("replicas that lost their log").isGreaterThan(runs);
     });
-    if (SEEDS.checksCoverage()) {
-      assertThat(commits.sum()).as("a run that commits nothing proves nothing").isGreaterThan(SEEDS.count() * 10L);
-      assertThat(elections.sum()).isGreaterThan(SEEDS.count() * 5L);
-      assertThat(moved.sum()).as("moves completed, cancelled or replaced").isGreaterThan(SEEDS.count() * 3L);
-      assertThat(unregistered.sum()).as("brokers gone for good").isPositive();
-      assertThat(losses.sum()).as("replicas that lost their log").isGreaterThan(SEEDS.count());
-    }
   }
 
   /**
@@ -52,10 +48,19 @@ class ControlSimulationTest {
       ControlLife life = new ControlLife(seed, "os");
       life.live();
       unclean.add(life.cluster.uncleanElections());
-    });
-    if (SEEDS.checksCoverage()) {
+    }, _ -> {
       assertThat(unclean.sum()).as("unclean elections happened at all").isPositive();
-    }
+    });
+  }
+
+  /** The event is too rare for the coverage check of a single seed. */
+  @Test
+  void someRunUnregistersABroker() {
+    assertThat(LongStream.range(0, 20).anyMatch(seed -> {
+      ControlLife life = new ControlLife(seed, "sync");
+      life.live();
+      return life.cluster.log.stream().flatMap(List::stream).anyMatch(UnregisterBroker.class::isInstance);
+    })).isTrue();
   }
 
   @Test

@@ -8,6 +8,7 @@ import java.util.ArrayList;
 import java.util.EnumSet;
 import java.util.List;
 import java.util.function.Consumer;
+import java.util.function.IntConsumer;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
@@ -33,9 +34,8 @@ class FencingSimulationTest {
   private int losses;
 
   /** Runs every seed with the given faults, and applies {@code check} to each run. */
-  private void live(Consumer<FencingLife> check, Fault... faults) {
-    EnumSet<Fault> allowed = EnumSet.noneOf(Fault.class);
-    allowed.addAll(List.of(faults));
+  private void live(Consumer<FencingLife> check, List<Fault> faults, IntConsumer coverage) {
+    EnumSet<Fault> allowed = EnumSet.copyOf(faults);
     SEEDS.forEach(seed -> {
       FencingLife life = new FencingLife(seed, allowed);
       life.live();
@@ -44,75 +44,68 @@ class FencingSimulationTest {
       fencings += life.fencings;
       falseFencings += life.falseFencings;
       losses += life.losses;
-    });
-    noticedMs.sort(null);
+    }, coverage);
   }
 
   @Tag("simulation")
   @Test
   void everyLifeKeepsItsPromises() {
-    live(_ -> {}, Fault.values());
-    if (SEEDS.checksCoverage()) {
-      assertThat(noticedMs).as("brokers died").hasSizeGreaterThan(SEEDS.count());
+    live(_ -> {}, List.of(Fault.values()), runs -> {
+      assertThat(noticedMs).as("brokers died").hasSizeGreaterThan(runs);
       assertThat(falseFencings).as("addresses lied").isPositive();
-    }
+    });
   }
 
   @Tag("simulation")
   @Test
   void aDeadProcessIsFencedAtOnce() {
     live(life -> assertThat(life.noticedMs).as("worst: its last heartbeat was read after the refusal")
-        .allMatch(ms -> ms < TestCluster.SESSION_MS / 2), Fault.CRASH);
-    if (SEEDS.checksCoverage()) {
-      assertThat(noticedMs).hasSizeGreaterThan(SEEDS.count());
+        .allMatch(ms -> ms < TestCluster.SESSION_MS / 2), List.of(Fault.CRASH), runs -> {
+      assertThat(noticedMs).hasSizeGreaterThan(runs);
+      noticedMs.sort(null);
       assertThat(noticedMs.get(noticedMs.size() / 2)).as("median").isLessThanOrEqualTo(20);
-    }
+    });
   }
 
   @Tag("simulation")
   @Test
   void aConnectionThatMerelyDropsFencesNobody() {
-    live(life -> assertThat(life.fencings).isZero(), Fault.DROP);
-    if (SEEDS.checksCoverage()) {
-      assertThat(losses).isGreaterThan(SEEDS.count());
-    }
+    live(life -> assertThat(life.fencings).isZero(), List.of(Fault.DROP), runs -> {
+      assertThat(losses).isGreaterThan(runs);
+    });
   }
 
   @Tag("simulation")
   @Test
   void aMiddleboxThatResetsEverythingFencesNobody() {
-    live(life -> assertThat(life.fencings).isZero(), Fault.RESET_ALL);
-    if (SEEDS.checksCoverage()) {
-      assertThat(losses).isGreaterThan(SEEDS.count());
-    }
+    live(life -> assertThat(life.fencings).isZero(), List.of(Fault.RESET_ALL), runs -> {
+      assertThat(losses).isGreaterThan(runs);
+    });
   }
 
   /** Shorter than a session; a longer one is a timeout's business. */
   @Tag("simulation")
   @Test
   void aPauseThatEndsFencesNobody() {
-    live(life -> assertThat(life.fencings).isZero(), Fault.SHORT_PAUSE, Fault.DROP);
-    if (SEEDS.checksCoverage()) {
-      assertThat(losses).isGreaterThan(SEEDS.count());
-    }
+    live(life -> assertThat(life.fencings).isZero(), List.of(Fault.SHORT_PAUSE, Fault.DROP), runs -> {
+      assertThat(losses).isGreaterThan(runs);
+    });
   }
 
   @Tag("simulation")
   @Test
   void aLongPauseAndALostNetworkAreLeftToTheTimeout() {
-    live(life -> assertThat(life.noticedMs).as("nobody died").isEmpty(), Fault.LONG_PAUSE, Fault.CUT);
-    if (SEEDS.checksCoverage()) {
+    live(life -> assertThat(life.noticedMs).as("nobody died").isEmpty(), List.of(Fault.LONG_PAUSE, Fault.CUT), _ -> {
       assertThat(fencings).isPositive();
-    }
+    });
   }
 
   @Tag("simulation")
   @Test
   void hintsThatAreLateRepeatedOrFalseCostALivingBrokerOneFencing() {
-    live(life -> assertThat(life.noticedMs).isEmpty(), Fault.LIE, Fault.LATE_HINT);
-    if (SEEDS.checksCoverage()) {
+    live(life -> assertThat(life.noticedMs).isEmpty(), List.of(Fault.LIE, Fault.LATE_HINT), _ -> {
       assertThat(falseFencings).isPositive();
-    }
+    });
   }
 
   @Test

@@ -27,12 +27,11 @@ class RecoverySimulationTest {
       elected.add(life.elected);
       adopted.add(life.adopted);
       kept.add(life.keptTopics);
+    }, runs -> {
+      assertThat(elected.sum()).as("elections without an operator").isGreaterThan(runs);
+      assertThat(adopted.sum()).as("reports that extended the metadata").isGreaterThan(runs);
+      assertThat(kept.sum()).as("logs of unknown topics").isGreaterThan(runs);
     });
-    if (SEEDS.checksCoverage()) {
-      assertThat(elected.sum()).as("elections without an operator").isGreaterThan(SEEDS.count());
-      assertThat(adopted.sum()).as("reports that extended the metadata").isGreaterThan(SEEDS.count());
-      assertThat(kept.sum()).as("logs of unknown topics").isGreaterThan(SEEDS.count());
-    }
   }
 
   @ParameterizedTest

@@ -6,6 +6,7 @@ import io.ottla.common.config.QuorumMember;
 import io.ottla.common.random.RandomSource;
 import io.ottla.controller.raft.RaftIdentity;
 import io.ottla.controller.raft.Voter;
+import io.ottla.seeds.SeedRange;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
@@ -15,7 +16,9 @@ import java.util.Random;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.UUID;
+import java.util.concurrent.atomic.LongAdder;
 import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**
@@ -24,48 +27,50 @@ import org.junit.jupiter.api.Test;
  * seed.
  */
 final class FormationSimulationTest {
+  private static final SeedRange SEEDS = SeedRange.configured();
+
+  @Tag("simulation")
   @Test
   void allControllersFormTheSameQuorumWhateverCrashes() {
-    for (int seed = 0; seed < 2_000; seed++) {
-      new World(seed, 3, false).run();
-    }
+    SEEDS.times(200).forEach(seed -> new World(seed, 3, false).run());
   }
 
+  @Tag("simulation")
   @Test
   void quorumsOfOtherSizesFormToo() {
-    for (int seed = 0; seed < 300; seed++) {
+    SEEDS.times(30).forEach(seed -> {
       new World(seed, 1, false).run();
       new World(seed, 2, false).run();
       new World(seed, 5, false).run();
-    }
+    });
   }
 
+  @Tag("simulation")
   @Test
   void wipedDirectoryNeverReplacesAVoter() {
-    for (int seed = 0; seed < 2_000; seed++) {
-      new World(seed, 3, true).run();
-    }
+    SEEDS.times(200).forEach(seed -> new World(seed, 3, true).run());
   }
 
+  @Tag("simulation")
   @Test
   void controllersThatJoinFollowTheQuorumThatForms() {
-    for (int seed = 0; seed < 300; seed++) {
+    SEEDS.times(30).forEach(seed -> {
       new World(seed, 1, 2, false).run();
       new World(seed, 3, 2, false).run();
-    }
+    });
   }
 
+  @Tag("simulation")
   @Test
   void wipedInitialVotersFormNoSecondClusterBesideTheOneOfTheirContacts() {
-    int lost = 0;
-    for (int seed = 0; seed < 2_000; seed++) {
+    LongAdder lost = new LongAdder();
+    SEEDS.times(200).forEach(seed -> {
       for (int size = 1; size <= 2; size++) {
         World world = new World(seed, size, 2, true);
         world.run();
-        lost += world.allVotersWiped() ? 1 : 0;
+        lost.add(world.allVotersWiped() ? 1 : 0);
       }
-    }
-    assertThat(lost).as("worlds in which no initial voter was left").isGreaterThan(1_000);
+    }, runs -> assertThat(lost.sum()).as("worlds in which no initial voter was left").isGreaterThan(runs / 2));
   }
 
   @Test
@@ -140,7 +145,7 @@ final class FormationSimulationTest {
 
   private static final class World {
     private static final int BASE_PORT = 9000;
-    private final int seed;
+    private final long seed;
     private final Random random;
     private final RandomSource randomSource;
     private final boolean wipes;
@@ -152,14 +157,14 @@ final class FormationSimulationTest {
     private boolean faults = true;
     private int depth;
 
-    World(int seed, int size, boolean wipes) {
+    World(long seed, int size, boolean wipes) {
       this(seed, size, 0, wipes);
     }
 
     /**
      * @param joiners controllers besides the initial voters; with some, all controllers know all addresses as contacts
      */
-    World(int seed, int size, int joiners, boolean wipes) {
+    World(long seed, int size, int joiners, boolean wipes) {
       this.seed = seed;
       this.wipes = wipes;
       this.random = new Random(seed);

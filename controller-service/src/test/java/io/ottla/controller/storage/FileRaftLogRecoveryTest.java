@@ -5,12 +5,14 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.ottla.controller.raft.EntryType;
 import io.ottla.controller.raft.LogEntry;
+import io.ottla.seeds.SeedRange;
 import java.io.UncheckedIOException;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Random;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Restart after crashes and damage (Q40, Q42-Q45). */
@@ -330,15 +332,13 @@ final class FileRaftLogRecoveryTest {
    * Random writes and power cuts: what was forced stays, what comes back was written, and no honest crash is called
    * damage.
    */
+  @Tag("simulation")
   @Test
   void powerCutsAtAnyMomentLoseNothingThatWasForced() {
-    for (int seed = 0; seed < 400; seed++) {
-      new CrashRun(seed).run();
-    }
+    SeedRange.configured().times(40).forEach(seed -> new CrashRun(seed).run());
   }
 
   private static final class CrashRun {
-    private final int seed;
     private final Random random;
     private final LossyDirectory directory;
     private final List<LogEntry> written = new ArrayList<>();
@@ -346,8 +346,7 @@ final class FileRaftLogRecoveryTest {
     private int durable;
     private long term = 1;
 
-    CrashRun(int seed) {
-      this.seed = seed;
+    CrashRun(long seed) {
       this.random = new Random(seed);
       this.directory = new LossyDirectory(seed);
       FileRaftLog.create(directory);
@@ -408,12 +407,12 @@ final class FileRaftLogRecoveryTest {
     }
 
     private void check(List<LogEntry> found) {
-      assertThat(found.size()).as("seed %d", seed).isGreaterThanOrEqualTo(durable);
+      assertThat(found.size()).isGreaterThanOrEqualTo(durable);
       List<LogEntry> source = found.size() > written.size() || !found.equals(written.subList(0, found.size()))
           ? beforeTruncation
           : written;
-      assertThat(found.size()).as("seed %d", seed).isLessThanOrEqualTo(source.size());
-      assertThat(found).as("seed %d", seed).isEqualTo(source.subList(0, found.size()));
+      assertThat(found.size()).isLessThanOrEqualTo(source.size());
+      assertThat(found).isEqualTo(source.subList(0, found.size()));
     }
   }
 }

@@ -8,6 +8,7 @@ import io.ottla.common.id.TopicIdPartition;
 import io.ottla.common.record.AppendLimits;
 import io.ottla.common.record.Record;
 import io.ottla.common.record.RecordBatches;
+import io.ottla.seeds.SeedRange;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
@@ -16,9 +17,12 @@ import java.util.Random;
 import java.util.UUID;
 import java.util.function.LongSupplier;
 import java.util.stream.IntStream;
+import java.util.stream.LongStream;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.MethodSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /**
@@ -75,10 +79,20 @@ class PowerCutTest {
     }
   }
 
+  static LongStream seeds() {
+    return SeedRange.configured().times(3).stream();
+  }
+
+  @Tag("simulation")
   @ParameterizedTest
-  @ValueSource(longs = {1, 2, 3, 4, 5, 6, 7, 8, 9, 10, 11, 12, 13, 14, 15, 16, 17, 18, 19, 20, 21, 22, 23, 24, 283, 291,
-      318, 325})
+  @MethodSource("seeds")
   void nothingDurableIsEverLost(long seed) {
+    SeedRange.run(seed, _ -> run(seed, new MemoryDisk()));
+  }
+
+  @ParameterizedTest
+  @ValueSource(longs = {283, 291, 318, 325})
+  void nothingDurableIsLostWithSelectedSeeds(long seed) {
     run(seed, new MemoryDisk());
   }
 

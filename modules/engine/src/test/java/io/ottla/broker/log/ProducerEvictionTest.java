@@ -19,6 +19,7 @@ import io.ottla.common.record.Compression;
 import io.ottla.common.record.TransactionMarker;
 import io.ottla.common.text.ChecksummedText;
 import io.ottla.common.time.TimeInterval;
+import io.ottla.seeds.SeedRange;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.ByteBuffer;
@@ -26,8 +27,11 @@ import java.util.ArrayList;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.Random;
+import java.util.stream.LongStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.MethodSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** An eviction changes no response: a retry gets its original offset, and the next batch is accepted. */
@@ -272,9 +276,18 @@ class ProducerEvictionTest {
 
   private record Written(long producer, int sequence) {}
 
+  static LongStream seeds() {
+    return SeedRange.configured().dividedBy(2).stream();
+  }
+
+  @Tag("simulation")
   @ParameterizedTest
-  @ValueSource(longs = {1, 2, 3, 4})
+  @MethodSource("seeds")
   void everyHistoryOfEvictionsTruncationsAndRestartsWritesEachBatchOnce(long seed) {
+    SeedRange.run(seed, this::simulate);
+  }
+
+  private void simulate(long seed) {
     Random random = new Random(seed);
     ProducerFixture small = new ProducerFixture(CONFIG, 64);
     List<Written> written = new ArrayList<>();

@@ -7,14 +7,18 @@ import io.ottla.broker.log.producer.ProducerEntry;
 import io.ottla.common.record.AppendLimits;
 import io.ottla.common.record.BatchFormat;
 import io.ottla.common.record.Sequence;
+import io.ottla.seeds.SeedRange;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Random;
+import java.util.stream.LongStream;
 import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.MethodSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /**
@@ -39,9 +43,18 @@ class ProducerPowerCutTest {
   private int epoch;
   private long openReset = -1;
 
+  static LongStream seeds() {
+    return SeedRange.configured().times(2).stream();
+  }
+
+  @Tag("simulation")
   @ParameterizedTest
-  @ValueSource(longs = {1, 2, 3, 4, 5, 6, 7, 8, 9, 10, 11, 12, 13, 14, 15, 16})
+  @MethodSource("seeds")
   void whatIsInTheLogIsKnownAndNothingElse(long seed) {
+    SeedRange.run(seed, this::simulate);
+  }
+
+  private void simulate(long seed) {
     random = new Random(seed * 7_368_787);
     for (int life = 0; life < LIVES; life++) {
       disk.planPowerCut(random.nextInt(life % 3 == 0 ? 60 : 500));

@@ -11,6 +11,7 @@ import io.ottla.common.error.OttlaException;
 import io.ottla.common.record.AppendLimits;
 import io.ottla.common.record.Compression;
 import io.ottla.common.record.TransactionMarker;
+import io.ottla.seeds.SeedRange;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
@@ -25,12 +26,14 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.stream.LongStream;
 import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /**
  * Compares a log with a model of its transactions, through power cuts, truncations, resets, retention, compaction, a
- * full disk and the loss of derived files. The property {@code ottla.seeds} sets the number of seeds.
+ * full disk and the loss of derived files.
  */
 class TransactionPowerCutTest {
   private static final LogConfig CONFIG =
@@ -56,12 +59,24 @@ class TransactionPowerCutTest {
   private long counter;
 
   static LongStream seeds() {
-    return LongStream.rangeClosed(1, Long.getLong("ottla.seeds", 12));
+    return SeedRange.configured().times(4).dividedBy(3).stream();
   }
 
+  @Tag("simulation")
   @ParameterizedTest
   @MethodSource("seeds")
-  void readersSeeExactlyTheCommittedRecords(long seed) throws IOException {
+  void readersSeeExactlyTheCommittedRecords(long seed) {
+    SeedRange.run(seed, this::simulate);
+  }
+
+  @Test
+  void aRunWritesRecordsAndMarkers() throws IOException {
+    simulate(1);
+
+    assertThat(counter).as("records and markers written").isGreaterThan(200);
+  }
+
+  private void simulate(long seed) throws IOException {
     random = new Random(seed * 7_368_787);
     for (int life = 0; life < LIVES; life++) {
       disk.planPowerCut(random.nextInt(life % 3 == 0 ? 60 : 1_500));
@@ -78,7 +93,6 @@ class TransactionPowerCutTest {
       damageDerivedFiles();
     }
     verify(open(new LogStore(disk, CONFIG)));
-    assertThat(counter).as("records and markers written").isGreaterThan(200);
   }
 
   private void damageDerivedFiles() throws IOException {

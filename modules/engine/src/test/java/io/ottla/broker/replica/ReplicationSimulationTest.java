@@ -57,12 +57,11 @@ class ReplicationSimulationTest {
       ReplicationSim sim = new ReplicationSim(seed, SOUND);
       acknowledged.add(sim.run());
       toProducers.add(sim.acknowledgedToProducers());
-    });
-    if (SEEDS.checksCoverage()) {
-      assertThat(toProducers.sum() / SEEDS.count()).as("records acknowledged to idempotent producers per seed")
+    }, runs -> {
+      assertThat(toProducers.sum() / runs).as("records acknowledged to idempotent producers per seed")
           .isGreaterThan(20);
-      assertThat(acknowledged.sum() / SEEDS.count()).as("acknowledged records per seed").isGreaterThan(20);
-    }
+      assertThat(acknowledged.sum() / runs).as("acknowledged records per seed").isGreaterThan(20);
+    });
   }
 
   @Test
@@ -168,10 +167,9 @@ class ReplicationSimulationTest {
   @Test
   void compactedReplicasAgreeOnEveryKeyAndTransaction() {
     LongAdder resets = new LongAdder();
-    SEEDS.forEach(seed -> resets.add(new CompactionSim(seed, SOUND).run()));
-    if (SEEDS.checksCoverage()) {
+    SEEDS.forEach(seed -> resets.add(new CompactionSim(seed, SOUND).run()), _ -> {
       assertThat(resets.sum()).as("followers that copied their log again").isPositive();
-    }
+    });
   }
 
   @Test
@@ -189,10 +187,9 @@ class ReplicationSimulationTest {
   @Test
   void tieredReplicasContinueTheRemoteLogAndRecognizeRetries() {
     LongAdder resets = new LongAdder();
-    SEEDS.forEach(seed -> resets.add(new TieredSim(seed, SOUND).run()));
-    if (SEEDS.checksCoverage()) {
+    SEEDS.forEach(seed -> resets.add(new TieredSim(seed, SOUND).run()), _ -> {
       assertThat(resets.sum()).as("followers that skipped uploaded records").isPositive();
-    }
+    });
   }
 
   /** KAFKA-15241: an offset alone does not identify a record after an unclean election. */

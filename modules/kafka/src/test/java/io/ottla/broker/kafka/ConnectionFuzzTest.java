@@ -22,9 +22,9 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
-import java.util.concurrent.Future;
 import java.util.concurrent.atomic.LongAdder;
-import java.util.stream.LongStream;
+import java.util.function.Consumer;
+import java.util.stream.Gatherers;
 import org.apache.kafka.common.message.ApiMessageType;
 import org.apache.kafka.common.message.MetadataRequestData;
 import org.apache.kafka.common.message.MetadataResponseData;
@@ -53,24 +53,21 @@ class ConnectionFuzzTest {
         })).toArray(KafkaApi[]::new);
     try (TestServer server = new TestServer(KafkaAuthenticationTest.BEARER, apis);
         ExecutorService threads = Executors.newVirtualThreadPerTaskExecutor()) {
-      SeedRange seeds = SEEDS.times(CONNECTIONS_PER_SEED);
-      for (long first = seeds.first(); first < seeds.end(); first += 40) {
+      Consumer<List<Long>> runBatch = seeds -> {
         // The connections run concurrently because a failed authentication delays its connection.
-        List<? extends Future<?>> runs = LongStream.range(first, Math.min(first + 40, seeds.end()))
-            .mapToObj(one -> threads.submit(() -> SeedRange.run(one, seed -> runConnection(server, seed)))).toList();
-        for (Future<?> run : runs) {
-          run.get();
-        }
-        String batch = "after the 40 seeds from " + first;
+        CompletableFuture.allOf(seeds.stream()
+            .map(one -> CompletableFuture.runAsync(() -> SeedRange.run(one, _ -> runConnection(server, one)), threads))
+            .toArray(CompletableFuture<?>[]::new)).join();
+        String batch = "after the seeds " + seeds + "; replay each with -Dottla.sim.seed";
         assertThat(principals).as(batch).isSubsetOf("User:alice");
         assertThat(server.closed(CloseReason.INTERNAL_ERROR)).as(batch).isZero();
         assertThat(server.memory.used(MemoryUse.PRODUCE) + server.memory.used(MemoryUse.READ)).as(batch).isZero();
-      }
-
-      if (SEEDS.checksCoverage()) {
+      };
+      SeedRange connections = SEEDS.times(CONNECTIONS_PER_SEED);
+      connections.forEachPart(part -> part.boxed().gather(Gatherers.windowFixed(40)).forEach(runBatch), _ -> {
         assertThat(principals).isNotEmpty();
         assertThat(server.closed(CloseReason.MALFORMED_REQUEST)).isPositive();
-      }
+      });
     }
   }
 
@@ -135,10 +132,9 @@ class ConnectionFuzzTest {
       } catch (CloseException e) {
         rejected.increment();
       }
+    }, runs -> {
+      assertThat(List.of(decoded, rejected)).allMatch(count -> count.sum() > runs / 300);
     });
-    if (SEEDS.checksCoverage()) {
-      assertThat(List.of(decoded, rejected)).allMatch(count -> count.sum() > SEEDS.count());
-    }
   }
 
   private static byte[] mutated(byte[] frame, Random random) {

@@ -37,10 +37,9 @@ class ExactlyOnceOffsetsTest {
   @ValueSource(booleans = {true, false})
   void committedTransactionsCoverEachRecordOnce(boolean withConsumers) {
     LongAdder commits = new LongAdder();
-    SEEDS.forEach(seed -> commits.add(new Run(seed, withConsumers).run()));
-    if (SEEDS.checksCoverage()) {
-      assertThat(commits.sum() / SEEDS.count()).as("commits per seed").isGreaterThan(10);
-    }
+    SEEDS.forEach(seed -> commits.add(new Run(seed, withConsumers).run()), runs -> {
+      assertThat(commits.sum() / runs).as("commits per seed").isGreaterThan(10);
+    });
   }
 
   private static final class Transaction {

@@ -55,12 +55,11 @@ class GroupSimulationTest {
       records.add(sim.run());
       accepted.add(sim.checks().acceptedCommits());
       refused.add(sim.checks().refusedCommits());
+    }, runs -> {
+      assertThat(records.sum() / runs).as("records delivered per seed").isGreaterThan(500);
+      assertThat(accepted.sum() / runs).as("commits accepted per seed").isGreaterThan(100);
+      assertThat(refused.sum()).as("commits refused").isGreaterThan(runs / 2);
     });
-    if (SEEDS.checksCoverage()) {
-      assertThat(records.sum() / SEEDS.count()).as("records delivered per seed").isGreaterThan(500);
-      assertThat(accepted.sum() / SEEDS.count()).as("commits accepted per seed").isGreaterThan(100);
-      assertThat(refused.sum()).as("commits refused").isGreaterThan(SEEDS.count() / 2);
-    }
   }
 
   /** I45–I48. */
@@ -74,11 +73,10 @@ class GroupSimulationTest {
       GroupSim sim = new GroupSim(seed, CoordinatorContext::new, members);
       records.add(sim.run());
       refused.add(sim.checks().refusedCommits());
+    }, runs -> {
+      assertThat(records.sum() / runs).as("records delivered per seed").isGreaterThan(500);
+      assertThat(refused.sum()).as("commits rejected").isGreaterThan(runs / 2);
     });
-    if (SEEDS.checksCoverage()) {
-      assertThat(records.sum() / SEEDS.count()).as("records delivered per seed").isGreaterThan(500);
-      assertThat(refused.sum()).as("commits rejected").isGreaterThan(SEEDS.count() / 2);
-    }
   }
 
   @ParameterizedTest

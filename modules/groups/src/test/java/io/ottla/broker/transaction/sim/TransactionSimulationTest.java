@@ -53,12 +53,11 @@ class TransactionSimulationTest {
       acknowledged.add(simulation.acknowledged());
       removedMarkers.add(simulation.removedMarkers());
       suspected.add(simulation.suspected());
+    }, runs -> {
+      assertThat(acknowledged.sum()).as("acknowledged transactions").isGreaterThan(10L * runs);
+      assertThat(removedMarkers.sum()).as("markers that compaction has removed").isGreaterThan(runs);
+      assertThat(suspected.sum()).as("transactions that appeared to hang").isGreaterThan(runs / 2);
     });
-    if (SEEDS.checksCoverage()) {
-      assertThat(acknowledged.sum()).as("acknowledged transactions").isGreaterThan(10L * SEEDS.count());
-      assertThat(removedMarkers.sum()).as("markers that compaction has removed").isGreaterThan(SEEDS.count());
-      assertThat(suspected.sum()).as("transactions that appeared to hang").isGreaterThan(SEEDS.count() / 2);
-    }
   }
 
   @Test

@@ -19,10 +19,9 @@ class UploadSimulationTest {
   void noRecordIsLostAndNoObjectLeaks() {
     SeedRange seeds = SeedRange.configured();
     LongAdder changes = new LongAdder();
-    seeds.forEach(seed -> changes.add(new UploadSim(seed, Bug.NONE).run()));
-    if (seeds.checksCoverage()) {
-      assertThat(changes.sum() / seeds.count()).as("metadata changes per seed").isGreaterThan(20);
-    }
+    seeds.forEach(seed -> changes.add(new UploadSim(seed, Bug.NONE).run()), runs -> {
+      assertThat(changes.sum() / runs).as("metadata changes per seed").isGreaterThan(20);
+    });
   }
 
   @ParameterizedTest

@@ -13,6 +13,7 @@ import io.ottla.common.memory.MemoryBudget;
 import io.ottla.common.memory.MemoryUse;
 import io.ottla.common.record.AppendLimits;
 import io.ottla.common.record.Compression;
+import io.ottla.seeds.SeedRange;
 import java.nio.ByteBuffer;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
@@ -21,16 +22,18 @@ import java.util.List;
 import java.util.Queue;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.IntStream;
+import java.util.stream.LongStream;
 import java.util.stream.Stream;
 import org.apache.kafka.common.errors.RetriableException;
 import org.apache.kafka.common.protocol.Errors;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
-import org.junit.jupiter.params.provider.EnumSource;
+import org.junit.jupiter.params.provider.MethodSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** The batches of a producer without idempotence stay in order across temporary rejections. */
@@ -444,14 +447,21 @@ class PlainProduceOrderTest {
     }
   }
 
+  static LongStream seeds() {
+    return SeedRange.configured().stream();
+  }
+
+  @Tag("simulation")
   @ParameterizedTest
-  @EnumSource
-  void everyRecordIsWrittenOnceAndInOrderUnderRandomOutages(PlainProducer.Style style) {
-    for (int seed = 0; seed < 10; seed++) {
-      String topic = "seed-" + seed;
-      broker.create(topic, 1);
-      List<String> sent = new PlainProducer(broker, topic, style, seed).run();
-      assertThat(broker.values(topic)).as("seed %d", seed).isEqualTo(sent);
-    }
+  @MethodSource("seeds")
+  void everyRecordIsWrittenOnceAndInOrderUnderRandomOutages(long seed) {
+    SeedRange.run(seed, _ -> {
+      for (PlainProducer.Style style : PlainProducer.Style.values()) {
+        String topic = style.name();
+        broker.create(topic, 1);
+        List<String> sent = new PlainProducer(broker, topic, style, seed).run();
+        assertThat(broker.values(topic)).as(topic).isEqualTo(sent);
+      }
+    });
   }
 }

@@ -57,7 +57,7 @@ final class PlainProducer {
   private long serial;
   private int acknowledged;
 
-  PlainProducer(TestBroker broker, String topic, Style style, int seed) {
+  PlainProducer(TestBroker broker, String topic, Style style, long seed) {
     this.broker = broker;
     this.topic = topic;
     this.style = style;

@@ -12,18 +12,23 @@ import io.ottla.common.process.EventLoop;
 import io.ottla.common.record.BatchCompression;
 import io.ottla.common.record.Compression;
 import io.ottla.common.record.Expansion;
+import io.ottla.seeds.SeedRange;
 import java.nio.ByteBuffer;
 import java.util.List;
 import java.util.Random;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
 import java.util.stream.IntStream;
+import java.util.stream.LongStream;
 import java.util.stream.Stream;
 import org.apache.kafka.common.message.ProduceResponseData.PartitionProduceResponse;
 import org.apache.kafka.common.protocol.Errors;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.MethodSource;
 
 /** An idempotent producer with several batches in flight loses, duplicates and reorders nothing. */
 @Timeout(120)
@@ -237,11 +242,17 @@ class ProduceOrderTest {
     assertThat(client.produce(TestClient.request("t", batches))).extracting(TestClient::error).containsOnly(NONE);
   }
 
+  static LongStream seeds() {
+    return SeedRange.configured().times(3).stream();
+  }
+
   /** The producer keeps up to five batches in flight, and after any failure retries them from the oldest. */
-  @Test
-  void everyBatchIsWrittenOnceAndInOrderUnderRejectionsLostResponsesAndEvictions() {
+  @Tag("simulation")
+  @ParameterizedTest
+  @MethodSource("seeds")
+  void everyBatchIsWrittenOnceAndInOrderUnderRejectionsLostResponsesAndEvictions(long seed) {
     int count = 25;
-    for (int seed = 0; seed < 30; seed++) {
+    SeedRange.run(seed, _ -> {
       Random random = new Random(seed);
       String topic = "seed-" + seed;
       broker.create(topic, 1);
@@ -249,9 +260,8 @@ class ProduceOrderTest {
       while (acknowledged < count) {
         acknowledged = sendRound(topic, acknowledged, Math.min(count, acknowledged + 1 + random.nextInt(5)), random);
       }
-      assertThat(written(topic)).as("seed %d", seed)
-          .isEqualTo(IntStream.range(0, count).mapToObj(Integer::toString).toList());
-    }
+      assertThat(written(topic)).isEqualTo(IntStream.range(0, count).mapToObj(Integer::toString).toList());
+    });
   }
 
   /** Sends the batches {@code [from, to)}, and returns the first sequence that is not acknowledged afterwards. */

@@ -78,10 +78,9 @@ class AvroPropertyTest {
         Object value = read(writer, reader, write(writer, RandomSchemas.value(writer, random)));
         assertThat(GenericData.get().validate(reader, value)).isTrue();
       }
+    }, runs -> {
+      assertThat(Math.min(verdicts[0], verdicts[1])).isGreaterThan(runs / 10);
     });
-    if (SEEDS.checksCoverage()) {
-      assertThat(Math.min(verdicts[0], verdicts[1])).isGreaterThan(SEEDS.count() / 10);
-    }
   }
 
   @Test

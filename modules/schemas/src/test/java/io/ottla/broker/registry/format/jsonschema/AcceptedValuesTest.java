@@ -93,10 +93,9 @@ class AcceptedValuesTest {
               .as("%s of %s in %s", value, writer.canonicalText(), reader.canonicalText()).isTrue();
         }
       }
+    }, runs -> {
+      assertThat(checked.intValue()).isGreaterThan(5 * runs);
     });
-    if (seeds.checksCoverage()) {
-      assertThat(checked.intValue()).isGreaterThan(5 * seeds.count());
-    }
   }
 
   private static String value(Random random, int depth) {

@@ -60,10 +60,9 @@ class CompatibleDataTest {
         compatible.increment();
         readRandomData(writer, reader, random);
       }
+    }, runs -> {
+      assertThat(compatible.intValue()).isBetween(runs / 5, runs * 4 / 5);
     });
-    if (seeds.checksCoverage()) {
-      assertThat(compatible.intValue()).isBetween(seeds.count() / 5, seeds.count() * 4 / 5);
-    }
   }
 
   private static Slot change(Slot slot, Random random) {

@@ -86,10 +86,9 @@ final class ProtobufPropertyTest {
           assertReads(pair.getFirst(), new RandomMessages(random).next(pair.getLast().file().getMessageType(0)));
         }
       }
+    }, runs -> {
+      assertThat(compatible.sum()).isBetween(runs / 2L, 2L * runs - Math.min(10, runs / 10));
     });
-    if (seeds.checksCoverage()) {
-      assertThat(compatible.sum()).isBetween(seeds.count() / 2L, 2L * seeds.count() - 10);
-    }
   }
 
   /** The reader decodes the data, and finds every scalar whose declaration has not changed. */
