@@ -10,6 +10,7 @@ import io.ottla.common.error.ErrorCode;
 import io.ottla.common.error.OttlaException;
 import io.ottla.common.record.AppendLimits;
 import io.ottla.common.record.Compression;
+import io.ottla.common.record.Sequence;
 import io.ottla.common.record.TransactionMarker;
 import io.ottla.seeds.SeedRange;
 import java.io.IOException;
@@ -170,6 +171,7 @@ class TransactionPowerCutTest {
     long producer = random.nextLong(-1, PRODUCERS);
     ProducerEntry known = log.producers().find(producer);
     short epoch = known == null ? 0 : known.epoch();
+    int sequence = known == null ? 0 : Sequence.plus(known.lastSequence(), 1);
     // Producer 0 has long transactions.
     boolean ends = producer >= 0 && random.nextInt(producer == 0 ? 12 : 2) == 0;
     TransactionMarker marker = ends
@@ -179,7 +181,7 @@ class TransactionPowerCutTest {
     Arrays.setAll(records, _ -> "k" + random.nextInt(12) + "=" + ++counter);
     ByteBuffer batch = marker != null ? marker.toBatch(Batches.NOW)
         : producer < 0 ? Batches.keyed(Compression.NONE, Batches.NOW, records)
-            : TransactionalLogs.batch(producer, epoch, known == null ? 0 : known.lastSequence() + 1, records);
+            : TransactionalLogs.batch(producer, epoch, sequence, records);
     written.add(new Written(log.logEndOffset(), producer, List.of(records), marker));
     disk.setRoom(random.nextInt(20) == 0 ? random.nextInt(200) : Long.MAX_VALUE / 2);
     try {
