@@ -163,11 +163,6 @@ class QueueProgressApiTest {
     checkpoint.withObject("/dead_letters/signers/0").putArray("end_offsets").add(1);
     checkpoint.withObject("/dead_letters").putArray("late").addObject().put("serial", 99)
         .set("signer", checkpoint.at("/dead_letters/signers/0/queue_id"));
-    for (String field : List.of("end_offsets", "shifts")) {
-      ObjectNode incomplete = checkpoint.deepCopy();
-      incomplete.withObject("/dead_letters/signers/0").remove(field);
-      assertThat(send("POST", QUEUE + "/checkpoint", incomplete.toString()).body()).contains("422", "'" + field + "'");
-    }
     assertThat(send("POST", QUEUE + "/checkpoint", checkpoint.toString()).body()).isEqualTo("{\"accepted\":1}");
 
     assertThat(json(ApiServer.get(QUEUE)).has("restoring")).isFalse();

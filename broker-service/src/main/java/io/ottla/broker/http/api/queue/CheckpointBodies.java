@@ -91,9 +91,8 @@ final class CheckpointBodies {
         throw ErrorCode.INCOMPLETE_REQUEST
             .exception("'public_key' must be an Ed25519 public key, as 64 hexadecimal digits.");
       }
-      return new LetterSigner(QueueFields.required("queue_id", queueId), publicKey,
-          offsets("end_offsets", QueueFields.required("end_offsets", endOffsets)),
-          offsets("shifts", QueueFields.required("shifts", shifts)));
+      return new LetterSigner(QueueFields.required("queue_id", queueId), publicKey, offsets("end_offsets", endOffsets),
+          offsets("shifts", shifts));
     }
   }
 
