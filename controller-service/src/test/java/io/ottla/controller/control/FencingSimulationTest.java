@@ -61,10 +61,10 @@ class FencingSimulationTest {
   void aDeadProcessIsFencedAtOnce() {
     live(life -> assertThat(life.noticedMs).as("worst: its last heartbeat was read after the refusal")
         .allMatch(ms -> ms < TestCluster.SESSION_MS / 2), List.of(Fault.CRASH), runs -> {
-      assertThat(noticedMs).hasSizeGreaterThan(runs);
-      noticedMs.sort(null);
-      assertThat(noticedMs.get(noticedMs.size() / 2)).as("median").isLessThanOrEqualTo(20);
-    });
+          assertThat(noticedMs).hasSizeGreaterThan(runs);
+          noticedMs.sort(null);
+          assertThat(noticedMs.get(noticedMs.size() / 2)).as("median").isLessThanOrEqualTo(20);
+        });
   }
 
   @Tag("simulation")
