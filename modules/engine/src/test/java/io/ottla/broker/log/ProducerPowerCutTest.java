@@ -97,6 +97,39 @@ class ProducerPowerCutTest {
     }
   }
 
+  /** Recovery copies the tail to a new segment, and then drops the old segment with its deleted batch. */
+  @ParameterizedTest
+  @ValueSource(longs = {1, 2})
+  void aCrashAtAnyStepOfATruncationKeepsTheProducerOfADeletedBatch(long truncateTo) {
+    boolean crashed = true;
+    for (int step = 0; crashed; step++) {
+      MemoryDisk crashing = new MemoryDisk();
+      PartitionLog log = open(new LogStore(crashing, CONFIG));
+      log.startEpoch(1);
+      ByteBuffer deleted = Batches.produced(Batches.NOW, 7, 0, 0, "deleted");
+      for (ByteBuffer batch : List.of(deleted, Batches.of("a"), Batches.of("b"))) {
+        log.appender().appendAsLeader(batch, 1, Batches.NOW);
+      }
+      log.deletion().raiseLogStart(1, 1);
+      crashing.planPowerCut(step);
+      try {
+        log.truncation().truncateTo(truncateTo);
+        crashed = false;
+      } catch (MemoryDisk.PowerCut e) {
+        crashing.losePower(new Random(step));
+      }
+      crashing.planPowerCut(-1);
+
+      for (int restart = 0; restart < 2; restart++) {
+        log = open(new LogStore(crashing, CONFIG));
+        assertThat(log.appender().duplicateOf(deleted)).as("step %d, restart %d", step, restart).isNotNull();
+        log.startEpoch(2 + restart);
+        log.appender().appendAsLeader(Batches.of("c"), 2 + restart, Batches.NOW);
+        log.flush();
+      }
+    }
+  }
+
   private static PartitionLog open(LogStore store) {
     assertThat(store.start().recoveries()).allMatch(recovery -> recovery.corruption() == null);
     return store.log(Batches.ID).orElseGet(() -> store.create(Batches.METADATA));

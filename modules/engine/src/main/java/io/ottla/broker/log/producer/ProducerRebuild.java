@@ -47,10 +47,10 @@ final class ProducerRebuild {
   }
 
   /**
-   * Deletes the snapshots beyond the log end offset. If only those snapshots describe the deleted segments, first
-   * derives a snapshot for the start of the first segment from the oldest of them.
+   * If only the snapshots beyond the log end offset describe the deleted segments, derives a snapshot for the start of
+   * the first segment from the oldest of them.
    */
-  void deleteSnapshotsBeyondEnd(List<String> names) throws IOException {
+  void deriveStartIfNeeded(List<String> names) throws IOException {
     long first = view.segments()[0].baseOffset();
     long end = view.logEndOffset();
     long[] offsets = SegmentNames.baseOffsets(names, SegmentNames.PRODUCERS_SUFFIX);
@@ -64,7 +64,6 @@ final class ProducerRebuild {
         }
       }
     }
-    ProducerSnapshots.deleteBeyond(directory, names, end);
   }
 
   private void storeDerived() throws IOException {

@@ -6,6 +6,7 @@ import io.ottla.broker.log.port.StorageFullException;
 import io.ottla.broker.log.segment.SegmentNames;
 import java.io.IOException;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -59,6 +60,10 @@ public final class ProducerSnapshots {
     return SegmentNames.baseOffsets(directory.list(), SegmentNames.PRODUCERS_SUFFIX);
   }
 
+  static boolean anyBeyond(List<String> names, long offset) {
+    return Arrays.stream(SegmentNames.baseOffsets(names, SegmentNames.PRODUCERS_SUFFIX)).anyMatch(one -> one > offset);
+  }
+
   /** Writes a snapshot. The caller must flush the directory if the snapshot has to be durable. */
   static void write(PartitionDirectory directory, Snapshot snapshot, long nowMs, boolean flush) throws IOException {
     String name = SegmentNames.producers(snapshot.offset());
@@ -78,9 +83,9 @@ public final class ProducerSnapshots {
     }
   }
 
-  /** Deletes all snapshots but the newest {@link #KEPT} and the one at {@code durableOffset}. */
-  static void prune(PartitionDirectory directory, long durableOffset) throws IOException {
-    long[] offsets = offsets(directory);
+  /** Of the snapshots up to the log's end, keeps the newest {@link #KEPT} and the one at {@code durableOffset}. */
+  static void prune(PartitionDirectory directory, long durableOffset, long logEndOffset) throws IOException {
+    long[] offsets = Arrays.stream(offsets(directory)).filter(offset -> offset <= logEndOffset).toArray();
     for (int i = 0; i < offsets.length - KEPT; i++) {
       if (offsets[i] != durableOffset) {
         directory.delete(SegmentNames.producers(offsets[i]));

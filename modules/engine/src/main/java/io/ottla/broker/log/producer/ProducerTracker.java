@@ -114,7 +114,7 @@ public final class ProducerTracker {
     needsDurableSnapshot = view.logStartOffset() > 0;
     List<String> names = directory.list();
     ProducerRebuild rebuild = new ProducerRebuild(directory, view, epochs, budget, table);
-    rebuild.deleteSnapshotsBeyondEnd(names);
+    rebuild.deriveStartIfNeeded(names);
     IncomingProducers.delete(directory, names);
     aborts.load(names);
     boolean intact = evicted.load(names, view, budget.nowMs());
@@ -139,6 +139,23 @@ public final class ProducerTracker {
       repairEvicted(view);
     } else if (sinceSnapshot >= SNAPSHOT_BYTES) {
       snapshot(end, false);
+    }
+    if (ProducerSnapshots.anyBeyond(names, end)) {
+      replaceSnapshotsBeyond(end);
+    }
+  }
+
+  /**
+   * Deletes the snapshots beyond the log end offset. One of them may be the only durable record of deleted batches, so
+   * its replacement becomes durable first. On a full disk, the deletion may free the space for a second attempt.
+   */
+  private void replaceSnapshotsBeyond(long logEndOffset) throws IOException {
+    if (needsDurableSnapshot) {
+      beforeDeletion(logEndOffset);
+    }
+    ProducerSnapshots.deleteBeyond(directory, directory.list(), logEndOffset);
+    if (needsDurableSnapshot) {
+      beforeDeletion(logEndOffset);
     }
   }
 
@@ -278,16 +295,16 @@ public final class ProducerTracker {
     long end = view.logEndOffset();
     ProducerTable scratch = new ProducerTable(budget, evicted);
     ProducerRebuild rebuild = new ProducerRebuild(directory, view, epochs, budget, scratch);
-    rebuild.deleteSnapshotsBeyondEnd(directory.list());
+    rebuild.deriveStartIfNeeded(directory.list());
     ProducerStates rolledBack = undo.rollBack(states(), end);
     table.replace(rolledBack == null ? rebuilt(rebuild, scratch, view, removalHorizon) : rolledBack);
     snapshotOutdated = true;
     aborts.truncate(end);
+    needsDurableSnapshot |= view.logStartOffset() > 0;
     if (evicted.reaches(end)) {
       repairEvicted(view);
-    } else if (view.logStartOffset() > 0) {
-      beforeDeletion(end); // the truncation may have removed the snapshot that covers deleted batches
     }
+    replaceSnapshotsBeyond(end);
   }
 
   private ProducerStates rebuilt(ProducerRebuild rebuild, ProducerTable scratch, LogView view, long removalHorizon)
@@ -459,7 +476,7 @@ public final class ProducerTracker {
         durableSnapshot = logEndOffset;
         needsDurableSnapshot = false;
       }
-      ProducerSnapshots.prune(directory, durableSnapshot);
+      ProducerSnapshots.prune(directory, durableSnapshot, logEndOffset);
       sinceSnapshot = 0;
       snapshotOutdated = false;
       return true;
