@@ -42,6 +42,8 @@ class ProducerPowerCutTest {
   private Random random = new Random();
   private int epoch;
   private long openReset = -1;
+  /** Whether the log was already empty at that offset, so that its offsets do not show whether the reset happened. */
+  private boolean resetsInPlace;
 
   static LongStream seeds() {
     return SeedRange.configured().times(2).stream();
@@ -169,6 +171,7 @@ class ProducerPowerCutTest {
       log.deletion().raiseLogStart(start, log.logEndOffset());
     } else {
       openReset = log.logEndOffset() + random.nextInt(5);
+      resetsInPlace = openReset == log.logStartOffset();
       log.truncation().resetTo(openReset);
       written.clear();
       openReset = -1;
@@ -195,6 +198,7 @@ class ProducerPowerCutTest {
     long base =
         to == log.logEndOffset() ? to : BatchFormat.baseOffset(log.reader().read(to, 1, Long.MAX_VALUE).readFully(), 0);
     openReset = base < log.logStartOffset() ? base : -1; // the log start offset is inside the truncated batch
+    resetsInPlace = false;
     long end = log.truncation().truncateTo(to);
     written.removeIf(batch -> batch.firstOffset() >= end);
     if (openReset >= 0) {
@@ -216,7 +220,8 @@ class ProducerPowerCutTest {
   }
 
   private void verify(PartitionLog log) {
-    if (openReset >= 0 && log.logStartOffset() == openReset && log.logEndOffset() == openReset) {
+    if (openReset >= 0 && log.logStartOffset() == openReset && log.logEndOffset() == openReset
+        && (!resetsInPlace || known(log).isEmpty())) {
       written.clear();
     }
     openReset = -1;
