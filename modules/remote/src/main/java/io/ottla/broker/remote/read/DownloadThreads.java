@@ -23,10 +23,10 @@ record DownloadThreads(MonotonicClock clock) implements DownloadScheduler {
         executor.execute(task);
       }
 
-      /** Waits briefly for the interrupted downloads, which could otherwise still create files in the cache. */
       @Override
       public void close() {
         executor.shutdownNow();
+        // The interrupted downloads could otherwise still create files in the cache.
         try {
           var _ = executor.awaitTermination(CLOSE_WAIT_MS, TimeUnit.MILLISECONDS);
         } catch (InterruptedException e) {
