@@ -6,7 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.ottla.common.memory.MemoryBudget;
 import org.junit.jupiter.api.Test;
 
-class RetryMemoryTest {
+class ConnectionMemoryTest {
   @Test
   void connectionsShareTheLimitUntilTheyClose() {
     MemoryBudget budget = new MemoryBudget(16_000);
