@@ -137,7 +137,7 @@ class HeapLedgerTest {
       table.append("| %s | `%s` | %s | %d |\n".formatted(share.description(), share.label(), share.fraction(),
           PLAN.maximum(share) / MIB));
     }
-    Path page = Path.of(System.getProperty("ottla.root", "..")).resolve("docs/guides/sizing.md");
+    Path page = Path.of(System.getProperty("ottla.root", "..")).resolve("docs/internals/heap.md");
     String text = Files.readString(page);
     String updated =
         text.substring(0, text.indexOf(start)) + start + table + text.substring(text.indexOf("<!-- /heap -->"));
