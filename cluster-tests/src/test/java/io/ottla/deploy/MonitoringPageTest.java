@@ -12,9 +12,8 @@ import java.util.TreeSet;
 import java.util.regex.Pattern;
 import org.junit.jupiter.api.Test;
 
-/** docs/guides/monitoring.md has every metric and every alert; -Dottla.golden=update rewrites its tables. */
+/** The manual has every metric and every alert; -Dottla.golden=update rewrites its tables. */
 class MonitoringPageTest {
-  private static final Path PAGE = Path.of(System.getProperty("ottla.root", "..")).resolve("docs/guides/monitoring.md");
   private static final Pattern METER = Pattern.compile("\\.builder\\(\\s*\"(ottla\\.[a-z.]+)\"[,)]");
 
   @Test
@@ -23,7 +22,7 @@ class MonitoringPageTest {
     OwnMetrics.all()
         .forEach((name, metric) -> table.append("| `" + name + "` | " + metric.by() + " | " + metric.description()
             + (metric.type() == Meter.Type.TIMER ? " (histogram)" : "") + " |\n"));
-    requireTable("metrics", table.toString());
+    requireTable("docs/reference/metrics.md", "metrics", table.toString());
   }
 
   /** The table is generated from the classes that {@link OwnMetrics} names, so a new class could be missing there. */
@@ -48,17 +47,18 @@ class MonitoringPageTest {
           .append("| `" + alert.path("alert").asText() + "` | " + alert.path("labels").path("severity").asText() + " | "
               + says.path("summary").asText() + " | " + says.path("remedy").asText() + " |\n");
     }
-    requireTable("alerts", table.toString());
+    requireTable("docs/guides/monitoring.md", "alerts", table.toString());
   }
 
-  private static void requireTable(String name, String table) throws IOException {
+  private static void requireTable(String file, String name, String table) throws IOException {
+    Path page = Script.ROOT.resolve(file);
     String start = "<!-- " + name + ": written by mvn -pl cluster-tests -am test -Dottla.golden=update -->\n";
     String end = "<!-- /" + name + " -->";
-    String text = Files.readString(PAGE);
+    String text = Files.readString(page);
     String updated = text.substring(0, text.indexOf(start)) + start + table + text.substring(text.indexOf(end));
     if ("update".equals(System.getProperty("ottla.golden"))) {
-      Files.writeString(PAGE, updated);
+      Files.writeString(page, updated);
     }
-    assertThat(Files.readString(PAGE)).isEqualTo(updated);
+    assertThat(Files.readString(page)).isEqualTo(updated);
   }
 }
