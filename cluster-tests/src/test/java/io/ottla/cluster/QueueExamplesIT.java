@@ -61,7 +61,7 @@ class QueueExamplesIT {
 
   /** Each worker has its own queue and topics, whose names start with the name of its interpreter. */
   private void work(String interpreter, String heading) throws Exception {
-    String names = "payments|charges";
+    String names = "purchases|charges";
     run(example(WORKERS, "Create a queue").replaceAll(names, interpreter + "-$0"));
     start(interpreter, example(WORKERS, heading).replaceAll(names, interpreter + "-$0"));
     awaitSettled("/queues/" + interpreter + "-charges", 1);
