@@ -31,11 +31,18 @@ import org.springframework.util.FileSystemUtils;
 /**
  * Follows the guide for installing on machines, from the archive. Each machine is a directory and a loopback address.
  * The test creates no user, and starts the units itself, with the command and the variables that the unit file defines.
+ * It then follows the guide for recovering the quorum on those machines.
  */
 @Tag("operations")
 @EnabledOnOs(OS.LINUX)
 class MachinesGuideIT {
   private static final Pattern PORT = Pattern.compile("(?<=[:=])(8082|909[0-4])\\b");
+  private static final Pattern BLOCK = Pattern.compile("```console\n(.*?)```", Pattern.DOTALL);
+  private static final String STAND_INS = """
+      useradd() { :; }
+      chown() { test -d "${@: -1}"; }
+      systemctl() { case $1 in enable | start | restart) printf 'started %s\\n' "${@:2}" ;; esac; }
+      """;
   private static final String USER_HOME = "export HOME=$PWD/user\n";
   private static final String CONNECT = "Connect as the administrator";
   private static final int MINUTES = 4;
@@ -78,6 +85,7 @@ class MachinesGuideIT {
     killNodes();
     secure();
     replaceMachine();
+    recoverQuorum();
     killNodes();
     failedStartsNameTheirCause();
     verifyUnit();
@@ -106,6 +114,50 @@ class MachinesGuideIT {
         echo 'second order' | ottla produce orders
         ottla consume orders --from-beginning --values --max 2
         """), 0)).contains("\nfirst order\n", "\nsecond order\n");
+  }
+
+  /** Two machines are lost, so the remaining one has the only copies of the metadata and the records. */
+  private void recoverQuorum() throws Exception {
+    killNodes();
+    for (int n = 1; n <= 2; n++) {
+      FileSystemUtils.deleteRecursively(machine(n));
+      configure("Set up each machine", n);
+      configure("Secure each machine", n);
+    }
+    follow(recoveryStep(1).getFirst(), 1, 2, 3);
+    follow(recoveryStep(2).getFirst(), 3);
+    follow("$ COPY=/var/lib/ottla/controller/metadata N=3\n" + recoveryStep(3).getFirst(), 3);
+    follow(recoveryStep(4).getFirst(), 3);
+    follow(recoveryStep(4).getLast(), 1, 2, 3);
+    awaitQuorumStatus("*'logs exist'*");
+    follow(String.join("", recoveryStep(5)), 3);
+    follow(recoveryStep(6).getFirst(), 1, 2);
+    awaitQuorumStatus("*DIRECTORY*observer*observer*");
+    follow(recoveryStep(6).getLast() + recoveryStep(7).getFirst() + recoveryStep(8).getFirst(), 3);
+    assertThat(asAdministrator("ottla consume orders --from-beginning --values --max 2"))
+        .contains("\nfirst order\n", "\nsecond order\n");
+  }
+
+  private void awaitQuorumStatus(String glob) throws Exception {
+    run(machine(3), local(variables() + "until [[ $(ottla quorum status) == " + glob + " ]]; do sleep 1; done"), 0);
+  }
+
+  /** Returns the console blocks of a step. */
+  private static List<String> recoveryStep(int step) throws IOException {
+    return BLOCK.matcher(section("quorum-recovery.md", step + ". ")).results().map(block -> block.group(1)).toList();
+  }
+
+  /** Runs a console block on each of the machines, and expects the lines of output that the block shows. */
+  private void follow(String block, int... machines) throws Exception {
+    for (int n : machines) {
+      String output = run(machine(n), STAND_INS + local(variables() + commandsIn(block)), 0);
+      rooted(machine(n), local(block)).lines().filter(line -> !line.startsWith("$ "))
+          .map(line -> Pattern.quote(line).replace("…", "\\E.*\\Q").replaceAll(" +", "\\\\E +\\\\Q"))
+          .forEach(line -> assertThat(output).containsPattern(line));
+      for (String name : startedUnits(output)) {
+        nodes.put(name + "-" + n, start(machine(n), name, n));
+      }
+    }
   }
 
   private String directoryId() throws IOException {
@@ -160,11 +212,11 @@ class MachinesGuideIT {
   private List<String> configure(String heading, int n) throws Exception {
     Files.createDirectories(machine(n).resolve("opt"));
     Files.createDirectories(machine(n).resolve("etc/systemd/system"));
-    String output = run(machine(n), """
-        useradd() { :; }
-        systemctl() { case $1 in enable | restart) printf 'started %%s\\n' "${@:2}" ;; esac; }
-        VERSION=%s N=%d
-        """.formatted(Release.VERSION, n) + commands(heading).replace(" -g ottla ", " "), 0);
+    return startedUnits(run(machine(n), STAND_INS + "VERSION=" + Release.VERSION + " N=" + n + "\n"
+        + commands(heading).replace(" -g ottla ", " "), 0));
+  }
+
+  private static List<String> startedUnits(String output) {
     return output.lines().filter(line -> line.startsWith("started ottla@"))
         .map(line -> line.substring(line.indexOf('@') + 1)).toList();
   }
@@ -198,10 +250,18 @@ class MachinesGuideIT {
   }
 
   private static String commands(String heading) throws IOException {
-    String guide = Files.readString(ClusterHarness.projectRoot().resolve("docs/guides/machines.md"));
+    return commandsIn(section("machines.md", heading));
+  }
+
+  private static String section(String page, String heading) throws IOException {
+    String guide = Files.readString(ClusterHarness.projectRoot().resolve("docs/guides").resolve(page));
     return Stream.of(guide.replace("\\\n", "").split("\n#+ ")).filter(section -> section.startsWith(heading))
-        .findFirst().orElseThrow()
-        .lines().filter(line -> line.startsWith("$ ")).map(line -> line.substring(2)).collect(Collectors.joining("\n"));
+        .findFirst().orElseThrow();
+  }
+
+  private static String commandsIn(String text) {
+    return text.lines().filter(line -> line.startsWith("$ ")).map(line -> line.substring(2))
+        .collect(Collectors.joining("\n"));
   }
 
   private static String rooted(Path machine, String text) {

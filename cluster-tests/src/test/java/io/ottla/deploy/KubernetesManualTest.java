@@ -2,8 +2,13 @@ package io.ottla.deploy;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import com.fasterxml.jackson.databind.ObjectMapper;
 import io.fabric8.kubernetes.api.model.PersistentVolumeClaim;
+import io.fabric8.kubernetes.api.model.Pod;
+import io.fabric8.kubernetes.api.model.PodSpec;
 import io.fabric8.kubernetes.api.model.Quantity;
+import io.fabric8.kubernetes.api.model.Volume;
+import io.fabric8.kubernetes.api.model.VolumeMount;
 import io.fabric8.kubernetes.api.model.apps.StatefulSet;
 import io.ottla.cluster.kit.Release;
 import java.io.IOException;
@@ -22,7 +27,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** Renders the Kubernetes examples of docs/guides/kubernetes.md, and compares its figures with the manifests. */
+/** Renders the Kubernetes examples of the manual, and compares its figures with the manifests. */
 @EnabledIf("io.ottla.deploy.Rendering#toolsAreThere")
 @Tag("operations")
 class KubernetesManualTest {
@@ -93,6 +98,47 @@ class KubernetesManualTest {
         .flatMap(set -> set.getSpec().getVolumeClaimTemplates().stream()).map(PersistentVolumeClaim::getMetadata))
         .isNotEmpty()
         .allSatisfy(claim -> assertThat(claim.getLabels()).containsEntry("app.kubernetes.io/name", "ottla"));
+  }
+
+  /** Runs the guide's loop with a stand-in for kubectl, in a cluster that has lost the claim of one controller. */
+  @ParameterizedTest
+  @CsvSource({"''", "overlays/production"})
+  void thePodsOfAQuorumRecoveryMountEveryNodesDataAtThePathThatTheGuideUses(String overlay, @TempDir Path directory)
+      throws Exception {
+    Rendering rendering = Rendering.kustomize(overlay);
+    ObjectMapper json = new ObjectMapper();
+    String guide = Files.readString(Script.ROOT.resolve("docs/guides/quorum-recovery.md"));
+    int loop = guide.indexOf("nodes=(");
+    for (String role : List.of("controller", "broker")) {
+      json.writeValue(directory.resolve(role).toFile(), rendering.set(role));
+      assertThat(guide).contains("quorum inspect " + rendering.variables(role).get("OTTLA_LOG_DIRS") + " ");
+    }
+    Script.standIn(directory, "loop", "set -euo pipefail\n" + guide.substring(loop, guide.indexOf("```", loop)));
+    Script.standIn(directory, "kubectl", """
+        case "$1 $2" in
+          'get statefulset') cat "$3" ;;
+          'get pvc') [ "$3" != data-controller-2 ] ;;
+          'create -f') cat > object && mv object "$(jq -r .metadata.name object)" ;;
+        esac
+        """);
+
+    assertThat(Script.run(directory, Map.of(), directory.resolve("loop").toString())).isEqualTo(new Script(0, ""));
+
+    assertThat(directory.resolve("data-controller-1")).doesNotExist();
+    assertThat(json.readValue(directory.resolve("data-controller-2").toFile(), PersistentVolumeClaim.class).getSpec())
+        .isEqualTo(rendering.set("controller").getSpec().getVolumeClaimTemplates().getFirst().getSpec());
+    for (StatefulSet set : rendering.all(StatefulSet.class)) {
+      String role = set.getMetadata().getName();
+      for (int index = 0; index < set.getSpec().getReplicas(); index++) {
+        String node = role + "-" + (set.getSpec().getOrdinals().getStart() + index);
+        PodSpec pod = json.readValue(directory.resolve("recover-" + node).toFile(), Pod.class).getSpec();
+        List<VolumeMount> mounts = pod.getContainers().getFirst().getVolumeMounts();
+        assertThat(mounts).isEqualTo(rendering.container(role).getVolumeMounts());
+        assertThat(pod.getVolumes().stream().map(Volume::getName))
+            .containsAll(mounts.stream().map(VolumeMount::getName).toList());
+        assertThat(pod.getVolumes().getLast().getPersistentVolumeClaim().getClaimName()).isEqualTo("data-" + node);
+      }
+    }
   }
 
   private static Map<String, Quantity> claims(StatefulSet set) {
