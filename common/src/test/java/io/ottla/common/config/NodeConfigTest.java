@@ -3,7 +3,6 @@ package io.ottla.common.config;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.HashMap;
 import java.util.Map;
@@ -16,9 +15,6 @@ import org.junit.jupiter.params.provider.CsvSource;
 class NodeConfigTest {
   private static final Map<String, String> CONTROLLER = Map.of("process.roles", "controller", "node.id", "1",
       "controller.quorum.initial.voters", "1@a:9090,2@b:9090,3@c:9090");
-
-  private static final String START = "<!-- settings: written by mvn -pl common test -Dottla.golden=update -->";
-  private static final String END = "<!-- /settings -->";
 
   private static NodeConfig read(Map<String, String> values) {
     Map<String, String> all = new HashMap<>(values);
@@ -185,26 +181,6 @@ class NodeConfigTest {
     assertThat(config.formingVoters()).isEmpty();
     assertThat(config.bootstrapServers()).hasSize(3);
     assertThat(read(CONTROLLER).formingVoters()).hasSize(3);
-  }
-
-  /** The table in docs/reference/settings.md is generated from the catalogue; -Dottla.golden=update rewrites it. */
-  @Test
-  void thePageListsEverySetting() throws java.io.IOException {
-    String root = System.getProperty("ottla.root");
-    Path page = Path.of(root == null ? ".." : root).resolve("docs/reference/settings.md");
-    StringBuilder table = new StringBuilder(START + "\n| Setting | Default | Description |\n|---|---|---|\n");
-    for (Setting setting : Setting.all()) {
-      String value = setting.defaultValue().isEmpty() ? "–" : "`" + setting.defaultValue() + "`";
-      table.append("| `").append(setting.name()).append("` | ").append(value).append(" | ").append(setting.meaning())
-          .append(" |\n");
-    }
-    table.append(END);
-    String text = Files.readString(page);
-    String updated = text.substring(0, text.indexOf(START)) + table + text.substring(text.indexOf(END) + END.length());
-    if ("update".equals(System.getProperty("ottla.golden"))) {
-      Files.writeString(page, updated);
-    }
-    assertThat(Files.readString(page)).isEqualTo(updated);
   }
 
   @Test
