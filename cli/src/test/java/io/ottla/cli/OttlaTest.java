@@ -23,7 +23,7 @@ import picocli.CommandLine;
 
 class OttlaTest {
   /** Shared, because building the command tree takes much longer than parsing. */
-  private static final CommandLine COMMAND_LINE = newCommandLine();
+  static final CommandLine COMMAND_LINE = newCommandLine();
   @TempDir
   private Path home;
 
