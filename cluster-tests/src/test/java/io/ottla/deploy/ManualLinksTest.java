@@ -40,11 +40,15 @@ class ManualLinksTest {
   }
 
   @Test
-  void theReadmeLinksToEveryPageOfTheManual() throws IOException {
-    List<Path> pages = files(Script.ROOT.resolve("docs")).stream()
-        .filter(file -> isPage(file) && !file.startsWith(Script.ROOT.resolve("docs/internals/adr"))).toList();
+  void theIndexesLinkToEveryPageOfTheManual() throws IOException {
+    Path manual = Script.ROOT.resolve("docs");
+    List<Path> indexes = List.of(manual.resolve("README.md"), manual.resolve("internals/adr/README.md"));
+    Set<Path> listed = new HashSet<>(Set.of(indexes.getFirst()));
+    for (Path index : indexes) {
+      Page.read(index).links.forEach(link -> listed.add(index.resolveSibling(link).normalize()));
+    }
 
-    assertThat(Page.read(Script.ROOT.resolve("README.md")).links.stream().map(Script.ROOT::resolve)).containsAll(pages);
+    assertThat(files(manual)).filteredOn(ManualLinksTest::isPage).isSubsetOf(listed);
   }
 
   @Test
