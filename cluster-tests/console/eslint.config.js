@@ -5,7 +5,7 @@ export default [
   js.configs.recommended,
   { rules: { eqeqeq: 'error', 'no-var': 'error', 'prefer-const': 'error' } },
   {
-    files: ['broker-service/**'],
+    files: ['broker-service/**', 'examples/**/*.js'],
     languageOptions: { globals: globals.browser },
     rules: {
       // Record content and names are untrusted, so nothing may be inserted as HTML.
@@ -14,4 +14,5 @@ export default [
     },
   },
   { files: ['cluster-tests/**'], languageOptions: { globals: { ...globals.node, ...globals.browser } } },
+  { files: ['examples/**/*.mjs'], languageOptions: { globals: globals.nodeBuiltin } },
 ];

@@ -26,8 +26,12 @@ final class Modules {
 
   /** Returns the Java files below a directory of each module, such as {@code src/main}. */
   static Map<Path, String> sources(String directory) throws IOException {
+    return sources(all(), directory);
+  }
+
+  static Map<Path, String> sources(List<String> modules, String directory) throws IOException {
     Map<Path, String> sources = new TreeMap<>();
-    for (String module : all()) {
+    for (String module : modules) {
       Path start = Script.ROOT.resolve(module).resolve(directory);
       if (Files.isDirectory(start)) {
         try (Stream<Path> files = Files.walk(start)) {

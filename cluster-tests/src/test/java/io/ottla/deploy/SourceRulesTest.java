@@ -26,6 +26,7 @@ class SourceRulesTest {
   @BeforeAll
   static void readSources() throws IOException {
     SOURCES.putAll(Modules.sources("src"));
+    SOURCES.putAll(Modules.sources(List.of("examples/spring-boot"), "src"));
     assertThat(SOURCES.keySet()).anyMatch(file -> file.startsWith("modules/engine"));
   }
 

@@ -34,6 +34,7 @@ class VersionTest {
       k8s/e2e/run                                | \\bottla:(\\d+\\.[\\d.]+(?:-SNAPSHOT)?)
       docs/guides/kubernetes.md                  | \\bottla:(\\d+\\.[\\d.]+(?:-SNAPSHOT)?)
       docs/guides/testing.md                     | <version>(\\S+)</version>
+      examples/spring-boot/pom.xml               | <ottla.version>(\\S+)</ottla.version>
       """)
   void aDeploymentFileNamesTheProjectsVersion(String file, String pattern) throws IOException {
     String text = Files.readString(Script.ROOT.resolve(file));
