@@ -30,7 +30,7 @@ public final class PathParameters {
     return code.exception("Partition " + partition + " not found.");
   }
 
-  /** Returns the error for an unknown topic in the v3 API and in {@code GET /topics/NAME}. */
+  /** Returns Confluent's error for an unknown topic, for the v3 API and for listeners with an explicit dialect. */
   public static OttlaException unhosted() {
     return ErrorCode.UNKNOWN_TOPIC_OR_PARTITION.exception("This server does not host this topic-partition.");
   }

@@ -6,6 +6,7 @@ import static io.ottla.broker.http.api.QueueFixtures.send;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.ottla.common.error.ErrorCode;
+import java.net.URI;
 import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
 import java.util.Map;
@@ -27,6 +28,20 @@ class ShortRoutesApiTest {
     }
     assertThat(ApiServer.get("/v3/clusters/-/topics").body()).isEqualTo(ApiServer.get("/v3/clusters/c1/topics").body());
     assertThat(outcome(ApiServer.get("/v3/clusters/other/topics"))).isEqualTo("404/404");
+  }
+
+  @Test
+  void theErrorNamesAMissingTopicUnlessTheListenerHasAnExplicitDialect() throws Exception {
+    assertThat(ApiServer.get("/topics/nothing").body()).contains("40403", "Topic nothing not found.");
+    URI confluent = URI.create("http://127.0.0.1:" + ApiServer.CONFLUENT_PORT + "/topics/nothing");
+    assertThat(ApiServer.send(HttpRequest.newBuilder(confluent).build()).body())
+        .contains("40403", "This server does not host this topic-partition.");
+  }
+
+  @Test
+  void theErrorForABodyWithoutAnEnvelopeNamesTheRouteThatTakesIt() throws Exception {
+    assertThat(send("POST", "/topics/orders", "{'amount':1}").body()).contains("POST /topics/{topic}/records");
+    assertThat(send("POST", "/topics/orders", "{'records':[]}").body()).contains("missing or empty.\"");
   }
 
   @Test

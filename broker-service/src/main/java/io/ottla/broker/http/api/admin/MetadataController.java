@@ -17,6 +17,7 @@ import io.ottla.broker.http.api.records.read.PaginationHeaders;
 import io.ottla.broker.records.RecordGateway;
 import io.ottla.broker.records.fetch.OffsetLookup;
 import io.ottla.broker.records.fetch.PartitionOffsets;
+import io.ottla.common.error.ErrorCode;
 import io.ottla.common.metadata.BrokerRegistration;
 import io.ottla.common.metadata.MetadataLevel;
 import io.ottla.common.metadata.PartitionState;
@@ -90,8 +91,11 @@ public final class MetadataController {
   @ApiResponse(responseCode = "200", description = "The topic.")
   @ApiDoc(headers = {ResponseHeader.METADATA_LEVEL, ResponseHeader.TYPED_PARTS})
   @GetMapping("/topics/{topic}")
-  TopicView topic(TopicAdmin topics, ConfigAdmin configs, @PathVariable String topic, HttpServletResponse response) {
-    TopicImage found = topics.find(topic).orElseThrow(PathParameters::unhosted);
+  TopicView topic(TopicAdmin topics, ConfigAdmin configs, @PathVariable String topic, HttpServletRequest request,
+      HttpServletResponse response) {
+    TopicImage found = topics.find(topic).orElseThrow(() -> ClientListener.of(request).named()
+        ? PathParameters.unhosted()
+        : ErrorCode.UNKNOWN_TOPIC_OR_PARTITION.exception("Topic " + topic + " not found."));
     response.setIntHeader("Metadata-Level", topics.metadataLevel());
     if (found.isTyped()) {
       response.setHeader("Typed-Parts", Stream.of(RecordPart.values())

@@ -126,7 +126,9 @@ public final class ProduceParser {
       }
     }
     if (records.isEmpty() && (atomic == null || !atomic.hasCommit())) {
-      throw ErrorCode.INCOMPLETE_REQUEST.exception("'records' is missing or empty.");
+      throw ErrorCode.INCOMPLETE_REQUEST.exception("'records' is missing or empty."
+          + (unknown == null || atomic != null ? ""
+              : " To store this body as a record, send it to POST /topics/{topic}/records."));
     }
     if (unknown != null) {
       throw ErrorCode.MALFORMED_BODY.exception("Unknown field '" + unknown + "'.");
