@@ -30,7 +30,7 @@ import org.springframework.http.server.ServletServerHttpRequest;
 class ClientApiDocumentation {
   @Bean
   ApiDescription apiDescription(BrokerView view) {
-    return new ApiDescription(view::clusterId, () -> view.image().brokers().values().stream()
+    return new ApiDescription(() -> view.image().brokers().values().stream()
         .filter(broker -> !broker.fenced()).map(BrokerRegistration::brokerId).toList());
   }
 

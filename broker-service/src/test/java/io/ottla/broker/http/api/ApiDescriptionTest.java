@@ -35,7 +35,7 @@ class ApiDescriptionTest {
   private static final ObjectMapper MAPPER = new ObjectMapper();
   /** Their examples need a reassignment, a controller or another thing that the fake cluster does not have. */
   private static final Set<String> ABOUT_CHANGES_UNDER_WAY = Set.of("describeReassignment", "describeDecommission",
-      "cancelDecommission", "describeTransaction", "abortTransaction", "deleteTopicShort", "deleteGroup",
+      "cancelDecommission", "describeTransaction", "abortTransaction", "deleteGroup",
       "consoleMetadataLog", "describeBalance", "executeBalance");
 
   private FakeCluster cluster = ApiServer.freshCluster();
@@ -135,9 +135,11 @@ class ApiDescriptionTest {
       if (operation.id().equals("alterGroupConfigs") && cluster.image().level() < MetadataLevel.RELEASE_0_3) {
         cluster.change(List.of(new MetadataRecord.FeatureLevel(MetadataLevel.FEATURE, MetadataLevel.RELEASE_0_3)));
       }
+      // The fake cluster already has the example's topic, with another partition count.
+      String url = operation.example() + (operation.id().equals("putTopic") ? "-new" : "");
       List<Map.Entry<String, String>> bodies = operation.bodies();
       for (Map.Entry<String, String> body : bodies.isEmpty() ? List.of(Map.entry("", "")) : bodies) {
-        HttpResponse<String> answer = call(operation, operation.example(), body.getKey(), body.getValue());
+        HttpResponse<String> answer = call(operation, url, body.getKey(), body.getValue());
         if (!ABOUT_CHANGES_UNDER_WAY.contains(operation.node().path("operationId").asText())) {
           assertThat(answer.statusCode()).as(operation + " " + body + " " + answer.body()).isBetween(200, 299);
         }
@@ -213,6 +215,17 @@ class ApiDescriptionTest {
       }
     }
     assertThat(examples).isGreaterThan(100);
+  }
+
+  @Test
+  void theSchemaOfEveryRequestBodyAcceptsItsExamples() throws Exception {
+    ApiDocument document = ApiServer.document();
+    assertThat(document.operations()).allSatisfy(operation -> {
+      for (Map.Entry<String, String> body : operation.bodies()) {
+        JsonNode schema = operation.node().at("/requestBody/content").path(body.getKey()).path("schema");
+        assertThat(document.problems(schema, MAPPER.readTree(body.getValue()))).as(body.toString()).isEmpty();
+      }
+    });
   }
 
   @Test

@@ -43,6 +43,12 @@ public final class ApiDocument {
         .forEach(method -> operations.add(new Operation(path.getKey(), method.getKey(), method.getValue()))));
   }
 
+  /** Reads a document, and points its examples at the topic, users and brokers of {@link FakeCluster}. */
+  static ApiDocument forFakeCluster(String json) {
+    return new ApiDocument(json.replace("swagger-example", "orders").replace("swagger-", "")
+        .replace("YOUR-CLUSTER-ID", "c1").replace("\"999999\"", "\"3\""));
+  }
+
   /** One operation, with its own examples. */
   public record Operation(String path, String method, JsonNode node) {
     public String id() {

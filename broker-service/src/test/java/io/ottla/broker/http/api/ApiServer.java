@@ -237,13 +237,13 @@ final class ApiServer {
     return response;
   }
 
-  /** The OpenAPI document as it is served. */
+  /** The OpenAPI document, with examples that refer to the fake cluster. */
   static synchronized ApiDocument document() throws IOException, InterruptedException {
     if (document == null) {
       HttpResponse<String> served = CLIENT.send(HttpRequest.newBuilder(uri("/openapi")).build(),
           HttpResponse.BodyHandlers.ofString());
       assertThat(served.statusCode()).as(served.body()).isEqualTo(200);
-      document = new ApiDocument(served.body());
+      document = ApiDocument.forFakeCluster(served.body());
     }
     return document;
   }

@@ -159,7 +159,8 @@ class SecurityCasesTest {
     server.reset();
     server.cluster.change(List.of(new MetadataRecord.UserRecord(new User("mallory", ClosedServer.VERIFIER, true))));
     Set<String> open = new TreeSet<>();
-    for (ApiDocument.Operation operation : new ApiDocument(server.get("admin", "/openapi").body()).operations()) {
+    ApiDocument document = ApiDocument.forFakeCluster(server.get("admin", "/openapi").body());
+    for (ApiDocument.Operation operation : document.operations()) {
       if (operation.path().equals(TailType.CLUSTER_EVENTS)) {
         continue; // the stream does not end, and has only the events that the caller may see
       }

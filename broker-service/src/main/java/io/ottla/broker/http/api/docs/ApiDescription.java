@@ -17,6 +17,7 @@ import io.swagger.v3.oas.models.PathItem;
 import io.swagger.v3.oas.models.Paths;
 import io.swagger.v3.oas.models.examples.Example;
 import io.swagger.v3.oas.models.media.Content;
+import io.swagger.v3.oas.models.media.JsonSchema;
 import io.swagger.v3.oas.models.media.MediaType;
 import io.swagger.v3.oas.models.media.Schema;
 import io.swagger.v3.oas.models.parameters.Parameter;
@@ -29,6 +30,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
@@ -44,8 +46,8 @@ import org.springframework.web.method.HandlerMethod;
  * what the operations share: path parameters, errors, and examples that work on this cluster.
  */
 @OpenAPIDefinition(info = @Info(title = "Ottla", version = "v2 and v3", description = """
-    A log cluster with Apache Kafka's architecture and a plain HTTP interface. Start with **Records**: open an \
-    operation, press *Try it out*, then *Execute*. The examples work unchanged, from the top of the page to the bottom.
+    A log cluster with Apache Kafka's architecture and a plain HTTP interface. This document has every operation. The \
+    examples use names that start with `swagger-`.
 
     Any broker serves any request, and forwards it to a partition's leader if necessary. Errors always have the form \
     `{"error_code":40401,"message":"Topic orders not found.","outcome":"refused"}`. A `Warning` header names each \
@@ -54,7 +56,7 @@ import org.springframework.web.method.HandlerMethod;
     other listeners may use that of Strimzi's bridge or Redpanda's proxy. `/livez` reports whether this broker is \
     alive, and `/readyz` whether it should receive requests.""",
     license = @License(name = "Apache-2.0", url = "https://www.apache.org/licenses/LICENSE-2.0.txt")),
-    tags = {@Tag(name = "Records", description = "Create a topic, produce records and read them."),
+    tags = {@Tag(name = "Records", description = "Produce, read, tail and search records."),
         @Tag(name = "Consumers", description = "Consumer groups share the partitions of topics and commit their "
             + "offsets. Any broker serves any consumer."),
         @Tag(name = "Queues",
@@ -66,7 +68,7 @@ import org.springframework.web.method.HandlerMethod;
             description = "Confluent's Schema Registry API, for Avro, Protobuf and JSON Schema."),
         @Tag(name = "Partitions", description = "Describe the placement of a topic, reassign replicas, elect leaders."),
         @Tag(name = "Settings", description = "Retention, compaction and all other settings."),
-        @Tag(name = "Topics", description = "List, describe, grow and delete topics."),
+        @Tag(name = "Topics", description = "Create, list, describe, grow and delete topics."),
         @Tag(name = "Brokers", description = "Describe the cluster and its brokers, and decommission a broker."),
         @Tag(name = "Security", description = "Users, API keys, ACLs and quotas."),
         @Tag(name = "Metadata", description = "Topics, partitions and brokers in the v2 API of Kafka's REST proxies."),
@@ -112,8 +114,8 @@ public final class ApiDescription implements OperationCustomizer, OpenApiCustomi
   /**
    * @param brokers returns the ids of the active brokers, for use in the examples
    */
-  public ApiDescription(Supplier<String> clusterId, Supplier<List<Integer>> brokers) {
-    examples = () -> new Examples(clusterId.get(), brokers.get());
+  public ApiDescription(Supplier<List<Integer>> brokers) {
+    examples = () -> new Examples(brokers.get());
   }
 
   @Override
@@ -183,6 +185,7 @@ public final class ApiDescription implements OperationCustomizer, OpenApiCustomi
           new MediaType().schema(schema(doc.body(), components)))));
     }
     if (operation.getRequestBody() != null) {
+      operation.getRequestBody().getContent().forEach(ApiDescription::allowAnyJson);
       MediaType body = operation.getRequestBody().getContent().values().iterator().next();
       if (!doc.example().isEmpty()) {
         body.setExample(Examples.parse(doc.example()));
@@ -190,6 +193,14 @@ public final class ApiDescription implements OperationCustomizer, OpenApiCustomi
       for (ExampleObject one : doc.examples()) {
         body.addExamples(one.name(), new Example().summary(one.summary()).value(Examples.parse(one.value())));
       }
+    }
+  }
+
+  /** Swagger turns a schema without a type into a string, which a generated client would send in quotes. */
+  private static void allowAnyJson(String mediaType, MediaType body) {
+    Schema<?> schema = body.getSchema();
+    if (mediaType.matches(".*[/+]json") && schema != null && Set.of("string").equals(schema.getTypes())) {
+      body.setSchema(new JsonSchema().description(schema.getDescription()));
     }
   }
 

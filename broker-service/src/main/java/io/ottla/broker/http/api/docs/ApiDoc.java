@@ -10,7 +10,7 @@ import java.lang.annotation.Target;
 /**
  * A shorthand for the parts of an OpenAPI operation that would need deeply nested Swagger annotations. Examples are
  * JSON, and may use single quotes. They refer to brokers 101 to 103, which {@link Examples} replaces with the cluster's
- * broker ids.
+ * broker ids. A request may name only the topics, groups and users that {@link HarmlessExamples} renames.
  */
 @Target({ElementType.METHOD, ElementType.TYPE})
 @Retention(RetentionPolicy.RUNTIME)

@@ -18,8 +18,11 @@ import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
-/** Rewrites the OpenAPI examples, which use broker ids 101 to 103, with this cluster's id and active brokers. */
-record Examples(String clusterId, List<Integer> brokers) {
+/**
+ * Rewrites the examples of the annotations for this cluster. Its active brokers replace the ids 101 to 103, and
+ * {@link HarmlessExamples} replaces the names.
+ */
+record Examples(List<Integer> brokers) {
   private static final ObjectMapper JSON = JsonMapper.builder().enable(JsonReadFeature.ALLOW_SINGLE_QUOTES).build();
   private static final Pattern BROKER = Pattern.compile("\\b10([1-3])\\b");
   private static final Pattern BROKERS = Pattern.compile("\\[(\\d+(?:,\\d+)+)]");
@@ -39,6 +42,7 @@ record Examples(String clusterId, List<Integer> brokers) {
   void addTo(Operation operation, Components components) {
     if (operation.getParameters() != null) {
       operation.getParameters().stream().filter(one -> one.getIn().equals("path")).forEach(this::describe);
+      operation.getParameters().forEach(parameter -> HarmlessExamples.apply(operation.getOperationId(), parameter));
     }
     if (operation.getRequestBody() != null) {
       operation.getRequestBody().getContent().values().forEach(this::adapt);
@@ -61,7 +65,7 @@ record Examples(String clusterId, List<Integer> brokers) {
 
   private void describe(Parameter parameter) {
     switch (parameter.getName()) {
-      case "cluster" -> parameter.description("The cluster's ID, from `GET /v3/clusters`, or `-`.").example(clusterId);
+      case "cluster" -> parameter.description("The cluster's ID, from `GET /v3/clusters`, or `-`.").example("-");
       case "topic" -> describe(parameter, "The topic's name.", "orders");
       case "partition" -> describe(parameter, "The partition's number, starting at 0.", "0");
       case "offset" -> describe(parameter, "The record's offset.", "0");
@@ -74,7 +78,7 @@ record Examples(String clusterId, List<Integer> brokers) {
       case "user" -> describe(parameter, "The user's name.", "alice");
       case "key" -> describe(parameter, "The API key's ID.", "5f1d9a20c4e83b77");
       case "source" -> describe(parameter, "The id of a cluster in the bucket.", "c1");
-      case "subject" -> describe(parameter, "The subject's name, with a slash encoded as `%2F`.", "orders-value");
+      case "subject" -> describe(parameter, "The subject's name, with a slash encoded as `%2F`.", "payments-value");
       case "version" -> describe(parameter, "A number from 1, or `latest`.", "latest");
       case "id" -> describe(parameter, "The schema's ID.", "1");
       case "guid" -> describe(parameter, "The schema's GUID.", "b040db4b-fdae-23ea-4a07-95f3973b98c8");
@@ -115,7 +119,8 @@ record Examples(String clusterId, List<Integer> brokers) {
 
   /** Parses an example and inserts the real broker ids. Swagger leaves an example with single quotes unparsed. */
   private JsonNode adaptJson(Object example) {
-    return parse(adapt(example instanceof String text ? text : JSON.valueToTree(example).toString()));
+    String json = example instanceof String text ? text : JSON.valueToTree(example).toString();
+    return parse(HarmlessExamples.rename(adapt(json)));
   }
 
   /**

@@ -18,6 +18,7 @@ import java.util.ArrayList;
 import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
@@ -85,7 +86,7 @@ public final class RecordShapes extends ModelResolver {
           && list.getAnnotatedActualTypeArguments()[0].isAnnotationPresent(Nullable.class)) {
         properties.computeIfPresent(name, (key, property) -> withNullElements(property));
       }
-      if (nullable) {
+      if (nullable || component.getType() == Optional.class) {
         properties.computeIfPresent(name, (key, property) -> orNull(property));
       }
     }

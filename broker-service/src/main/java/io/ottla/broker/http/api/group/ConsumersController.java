@@ -133,7 +133,7 @@ public final class ConsumersController {
   @ApiResponse(responseCode = "204", description = "The consumer has its partitions, or gets them on their release.")
   @ApiDoc(body = SubscriptionRequest.class, headers = ResponseHeader.CONSUMER_WARNING,
       examples = {@ExampleObject(name = "names", summary = "By name", value = "{'topics':['orders']}"),
-          @ExampleObject(name = "pattern", summary = "By pattern", value = "{'topic_pattern':'order.*'}")},
+          @ExampleObject(name = "pattern", summary = "By pattern", value = "{'topic_pattern':'orders.*'}")},
       errors = ErrorResponse.CONSUMER_CONFLICT)
   @PostMapping("/instances/{instance}/subscription")
   ResponseEntity<Void> subscribe(RequestContext context, @PathVariable String group, @PathVariable String instance,

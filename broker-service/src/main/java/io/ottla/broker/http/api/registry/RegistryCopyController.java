@@ -80,7 +80,7 @@ public final class RegistryCopyController {
     }
   }
 
-  @ApiDoc(example = "{'nextId':2}")
+  @ApiDoc(example = "{'nextId':1}")
   @RecordShapes.Required({"nextId"})
   record RegistryNextId(@JsonProperty("nextId") int nextId) {}
 
@@ -116,7 +116,7 @@ public final class RegistryCopyController {
   @Operation(operationId = "raiseNextSchemaId", summary = "Raise the next schema ID",
       description = "New schemas get at least this ID. The request never lowers the next ID.")
   @ApiResponse(responseCode = "200", description = "The field of the request.")
-  @ApiDoc(body = RegistryNextId.class, example = "{'nextId':2}")
+  @ApiDoc(body = RegistryNextId.class, example = "{'nextId':1}")
   @PutMapping("/schemas/next-id")
   RegistryNextId raiseNextId(RegistryAdmin admin, HttpServletRequest request, HttpServletResponse response)
       throws IOException {

@@ -48,17 +48,17 @@ public final class BrokerConfigsController {
   @ApiResponse(responseCode = "200", description = "The effective value and its source.")
   @GetMapping("/broker-configs/{name}")
   ClusterConfigResource describe(ConfigAdmin configs, Resources at,
-      @Parameter(example = "log.retention.ms") @PathVariable String name) {
+      @Parameter(example = "log.segment.bytes") @PathVariable String name) {
     return resource(at, ConfigAdmin.find(configs.ofCluster(), name));
   }
 
   @Operation(operationId = "setClusterConfig", summary = "Change a cluster-wide setting",
       description = "Settings with `is_read_only` cannot change while the cluster runs.")
   @ApiResponse(responseCode = "204", description = "The setting was changed.")
-  @ApiDoc(example = "{'value':'86400000'}")
+  @ApiDoc(example = "{'value':'1073741824'}")
   @PutMapping("/broker-configs/{name}")
   ResponseEntity<Void> set(ConfigAdmin configs, TopicChangeWarnings queues,
-      @Parameter(example = "log.retention.ms") @PathVariable String name,
+      @Parameter(example = "log.segment.bytes") @PathVariable String name,
       @Valid @RequestBody ConfigRequests.SetConfig body) {
     return change(configs, queues, List.of(new Change(name, body.value())), false);
   }
@@ -68,14 +68,15 @@ public final class BrokerConfigsController {
   @ApiResponse(responseCode = "204", description = "The setting was reset.")
   @DeleteMapping("/broker-configs/{name}")
   ResponseEntity<Void> reset(ConfigAdmin configs, TopicChangeWarnings queues,
-      @Parameter(example = "log.retention.ms") @PathVariable String name) {
+      @Parameter(example = "log.segment.bytes") @PathVariable String name) {
     return change(configs, queues, List.of(new Change(name, null)), false);
   }
 
   @Operation(operationId = "alterClusterConfigs", summary = "Change several cluster-wide settings",
       description = "Applies all changes or none. Other settings keep their values.")
   @ApiResponse(responseCode = "204", description = "The settings were changed, or with `validate_only` could be.")
-  @ApiDoc(example = "{'data':[{'name':'num.partitions','value':3},{'name':'log.retention.ms','operation':'DELETE'}]}")
+  @ApiDoc(example = "{'data':[{'name':'num.partitions','value':3},{'name':'log.retention.ms','operation':'DELETE'}],"
+      + "'validate_only':true}")
   @PostMapping("/broker-configs:alter")
   ResponseEntity<Void> alter(ConfigAdmin configs, TopicChangeWarnings queues,
       @Valid @RequestBody ConfigRequests.AlterConfigs body) {

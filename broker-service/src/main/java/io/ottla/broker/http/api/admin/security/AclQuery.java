@@ -32,7 +32,8 @@ final class AclQuery {
   @Parameter(in = QUERY, name = "pattern_type", example = "ANY",
       description = "`MATCH` finds all ACLs that apply to `resource_name`, including prefixed ones.",
       schema = @Schema(type = "string", allowableValues = {"ANY", "LITERAL", "PREFIXED", "MATCH"}))
-  @Parameter(in = QUERY, name = "principal", description = "Such as `User:alice`.", schema = @Schema(type = "string"))
+  @Parameter(in = QUERY, name = "principal", example = "User:alice",
+      description = "Such as `User:alice`.", schema = @Schema(type = "string"))
   @Parameter(in = QUERY, name = "host", description = "The address in the ACL.", schema = @Schema(type = "string"))
   @Parameter(in = QUERY, name = "operation", description = "An operation, or `ANY`.", example = "ANY",
       schema = @Schema(type = "string", allowableValues = {"ANY", "ALL", "READ", "WRITE", "CREATE", "DELETE", "ALTER",

@@ -50,7 +50,7 @@ public final class UsersController {
 
   @Operation(operationId = "createUser", summary = "Create a user", description = "ACLs define the user's permissions.")
   @ApiResponse(responseCode = "201", description = "Every broker accepts the user.")
-  @ApiDoc(headers = ResponseHeader.LOCATION, example = "{'user_name':'carol','password':'a phrase of some words'}")
+  @ApiDoc(headers = ResponseHeader.LOCATION, example = "{'user_name':'alice','password':'a phrase of some words'}")
   @PostMapping
   ResponseEntity<UserResource> create(SecurityAdmin security, Resources at,
       @Valid @RequestBody SecurityRequests.CreateUser body) {

@@ -10,7 +10,6 @@ import io.ottla.common.metadata.TopicImage;
 import io.ottla.common.wire.admin.CreateTopicRequest;
 import io.ottla.common.wire.admin.CreateTopicResponse;
 import io.swagger.v3.oas.annotations.Operation;
-import io.swagger.v3.oas.annotations.Parameter;
 import io.swagger.v3.oas.annotations.responses.ApiResponse;
 import io.swagger.v3.oas.annotations.tags.Tag;
 import jakarta.validation.Valid;
@@ -37,7 +36,7 @@ public final class ShortTopicsController {
     this.resources = resources;
   }
 
-  @ApiDoc(example = "{'name':'scratch','partitions_count':3,'replication_factor':3}")
+  @ApiDoc(example = "{'name':'orders','partitions_count':3,'replication_factor':3}")
   record TopicCounts(String name, int partitionsCount, int replicationFactor) {}
 
   @Operation(operationId = "putTopic", summary = "Create a topic unless it exists", description = """
@@ -47,7 +46,7 @@ public final class ShortTopicsController {
   @ApiResponse(responseCode = "201", description = "The topic was created.", useReturnTypeSchema = true)
   @ApiDoc(example = "{'partitions_count':3}")
   @PutMapping
-  ResponseEntity<TopicCounts> put(TopicAdmin topics, @Parameter(example = "scratch") @PathVariable String topic,
+  ResponseEntity<TopicCounts> put(TopicAdmin topics, @PathVariable String topic,
       @Valid @RequestBody(required = false) TopicRequests.@Nullable Put body) {
     CreateTopicRequest request = Objects.requireNonNullElse(body, TopicRequests.Put.DEFAULTS).toCommand(topic);
     Optional<CreateTopicResponse> created = topics.createIfAbsent(request);
@@ -65,7 +64,7 @@ public final class ShortTopicsController {
   @ApiResponse(responseCode = "204", description = "The topic was deleted with all its records.")
   @DeleteMapping
   ResponseEntity<Void> delete(TopicAdmin topics, TopicChangeWarnings queues,
-      @Parameter(example = "scratch") @PathVariable String topic) {
+      @PathVariable String topic) {
     return resources.delete(topics, queues, topic);
   }
 }

@@ -65,7 +65,7 @@ public final class TopicRecordsController {
   }
 
   @Operation(operationId = "readTopicRecords", summary = "Read records from all partitions", description = """
-      Like reading one partition, with a cursor instead of the offset. The headers `Next-Cursor` and `Link` with \
+      A read starts at an offset or a time, or continues from a cursor. The headers `Next-Cursor` and `Link` with \
       `rel=next` contain the cursor for the next request. Partitions are served round-robin, and partitions that are \
       added later are read from their start. If a position is no longer in its log, the error response has headers \
       that skip the lost records.""")

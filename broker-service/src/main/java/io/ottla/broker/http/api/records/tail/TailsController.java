@@ -79,7 +79,7 @@ public final class TailsController {
 
   @Tag(name = "Records")
   @Operation(operationId = "tailTopic", summary = "Stream the records of all partitions", description = """
-      Like the tail of one partition, with a cursor as the id of an event. With more than 64 partitions, only \
+      Sends each record as it arrives, with a cursor as the id of its event. With more than 64 partitions, only \
       `position` events have an id.""" + SWAGGER_UI)
   @Parameter(name = "offset", in = ParameterIn.QUERY, description = "Without a cursor: `earliest` or `latest`.",
       example = "earliest", schema = @Schema(implementation = String.class, defaultValue = "latest"))
