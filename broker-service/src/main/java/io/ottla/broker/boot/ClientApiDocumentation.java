@@ -4,6 +4,7 @@ import com.fasterxml.jackson.annotation.JsonPropertyOrder;
 import io.ottla.broker.http.api.BaseUrl;
 import io.ottla.broker.http.api.docs.ApiDescription;
 import io.ottla.broker.http.api.docs.RecordShapes;
+import io.ottla.broker.http.api.docs.swagger.SwaggerUiController;
 import io.ottla.broker.runtime.BrokerView;
 import io.ottla.common.config.Mechanism;
 import io.ottla.common.config.NodeConfig;
@@ -23,10 +24,12 @@ import org.springframework.beans.factory.SmartInitializingSingleton;
 import org.springframework.boot.web.servlet.FilterRegistrationBean;
 import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Configuration;
+import org.springframework.context.annotation.Import;
 import org.springframework.http.server.ServletServerHttpRequest;
 
 /** Serves the OpenAPI document at {@code /openapi} and Swagger UI at {@code /swagger-ui.html}. */
 @Configuration(proxyBeanMethods = false)
+@Import(SwaggerUiController.class)
 class ClientApiDocumentation {
   @Bean
   ApiDescription apiDescription(BrokerView view) {

@@ -33,11 +33,11 @@ public final class ApiFilter implements Filter {
   /** Request attribute that is set when the request has passed all checks and goes to a handler. */
   static final String DISPATCHED = "io.ottla.dispatched";
   /**
-   * The paths of Swagger UI and the OpenAPI document. They need no authentication, because a browser must load them
+   * The paths of Swagger UI and the OpenAPI documents. They need no authentication, because a browser must load them
    * before the user can enter credentials.
    */
   private static final Pattern DOCUMENTATION = Pattern
-      .compile("/swagger-ui\\.html|/swagger-ui/\\w[\\w.-]*|/openapi(\\.yaml|/swagger-config)?");
+      .compile("/swagger-ui\\.html|/swagger-ui/\\w[\\w.-]*|/openapi(\\.yaml|/[a-z-]+)?");
   private static final Set<String> PROBES = Set.of("/livez", "/readyz");
 
   private static final Pattern SAFE_REQUEST_ID = Pattern.compile("[A-Za-z0-9._~:+/=-]{1,128}");
