@@ -8,7 +8,7 @@ import { launchChromium } from './chromium.js';
 import { brokerUrl, PASSWORD, root } from './cluster.js';
 
 const SOURCES = join(root, 'broker-service/src/main/resources/io/ottla/console');
-const SCREENSHOTS = join(root, 'cluster-tests/target/console-screenshots');
+export const SCREENSHOTS = join(root, 'cluster-tests/target/console-screenshots');
 const DESKTOP = { width: 1280, height: 800 };
 /** A screen of 1,280 pixels at a zoom of 400%, which is also narrower than a phone. */
 const NARROW = { width: 320, height: 700 };
@@ -18,13 +18,25 @@ let launched;
 after(async () => (await launched)?.close());
 
 /**
- * Opens a page of the console in a new browser profile. The test fails if a script throws, the content security policy
- * is violated, a dialog of the browser opens, or a request goes to another origin or has an option without effect.
+ * Opens a page of the console with {@link newPage}.
  *
  * @param path relative to the console, such as `topics/orders`
  * @param options `server` is the URL of a broker or a proxy; `user` signs in with the tests' password
  */
 export async function openConsole(t, path = '', { server = brokerUrl(), user } = {}) {
+  const page = await newPage(t, server);
+  await page.goto(`${server}/console/${path}`);
+  if (user) {
+    await signIn(page, user);
+  }
+  return page;
+}
+
+/**
+ * Opens an empty page in a new browser profile. The test fails if a script throws, the content security policy is
+ * violated, a dialog of the browser opens, or a request goes to another origin or has an option without effect.
+ */
+export async function newPage(t, server) {
   launched ??= launchChromium();
   const context = await (await launched).newContext({ viewport: DESKTOP, reducedMotion: 'reduce', timezoneId: 'UTC' });
   context.setDefaultTimeout(TIMEOUT_MS);
@@ -61,12 +73,7 @@ export async function openConsole(t, path = '', { server = brokerUrl(), user } =
       return existsSync(file) ? route.fulfill({ path: file }) : route.continue();
     });
   }
-  const page = await context.newPage();
-  await page.goto(`${server}/console/${path}`);
-  if (user) {
-    await signIn(page, user);
-  }
-  return page;
+  return context.newPage();
 }
 
 /** Fills in the sign-in dialog, and waits until it has closed. */

@@ -3,12 +3,12 @@ import { once } from 'node:events';
 import { createServer, request } from 'node:http';
 
 /**
- * Serves brokers below a path prefix, which it removes. It adds no forwarding headers. A request goes to the first
+ * Serves brokers below a path prefix, which it removes. It adds only the given headers. A request goes to the first
  * broker that accepts the connection. Returns the URL of the prefix.
  */
-export async function startProxy(t, prefix, brokers) {
+export async function startProxy(t, prefix, brokers, headers = {}) {
   const forward = (from, to, body, [broker, ...others]) => {
-    const options = { method: from.method, headers: from.headers, agent: false };
+    const options = { method: from.method, headers: { ...from.headers, ...headers }, agent: false };
     const upstream = request(broker + from.url.slice(prefix.length), options, (response) => {
       to.writeHead(response.statusCode, response.headers).flushHeaders();
       response.on('error', () => to.destroy()).pipe(to);

@@ -1,0 +1,44 @@
+// Swagger UI at 1280 × 800: the first steps, the layout, the groups and the filter.
+import assert from 'node:assert/strict';
+import { test } from 'node:test';
+import { eventually } from '../../kit/cluster.js';
+import { expand, openSwaggerUi, screenshot, selectGroup, takeFirstSteps } from '../../kit/swagger.js';
+
+test('the first three examples create a topic, produce a record and read it as JSON', async (t) => {
+  const page = await openSwaggerUi(t);
+  await screenshot(page, 'start');
+  await takeFirstSteps(page);
+  await page.locator('.live-responses-table').last().scrollIntoViewIfNeeded();
+  await screenshot(page, 'response');
+});
+
+test('the filter finds the operations of a group by their method and path', async (t) => {
+  const page = await openSwaggerUi(t);
+  await selectGroup(page, 'Administration');
+  await page.getByLabel('Filter the operations').pressSequentially('DELETE decom');
+  await eventually(async () => assert.equal(await page.locator('.opblock').count(), 1));
+  await page.locator('#operations-Brokers-cancelDecommission').waitFor();
+  await screenshot(page, 'filter');
+});
+
+test('a change of the whole registry is not sent without a confirmation', async (t) => {
+  const page = await openSwaggerUi(t);
+  await selectGroup(page, 'Schema registry');
+  const operation = page.locator('.opblock[id$="-deleteRegistryConfig"]');
+  await (await expand(operation)).click();
+  await operation.getByText('Required field is not provided').waitFor();
+  assert.equal(await operation.locator('.request-url').count(), 0);
+});
+
+test('the Execute button of each everyday operation is within one screen of its heading', async (t) => {
+  const page = await openSwaggerUi(t);
+  for (const [index, operation] of (await page.locator('.opblock').all()).entries()) {
+    const execute = await expand(operation);
+    await operation.evaluate((element) => element.scrollIntoView());
+    await screenshot(page, `operation-${index + 1}`);
+    const button = await execute.boundingBox();
+    const height = button.y + button.height - (await operation.boundingBox()).y;
+    assert.ok(height <= page.viewportSize().height, `${await operation.getAttribute('id')} needs ${height} pixels`);
+    await operation.locator('.opblock-summary-method').click();
+  }
+});
