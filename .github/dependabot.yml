@@ -14,7 +14,7 @@ updates:
       - dependency-name: "org.springdoc:*"
         update-types: ["version-update:semver-major"]
   - package-ecosystem: npm
-    directory: /cluster-tests/console
+    directories: [/cluster-tests/console, /distribution/site]
     schedule:
       interval: monthly
   - package-ecosystem: docker

@@ -22,7 +22,12 @@
     <dependency><groupId>io.ottla</groupId><artifactId>broker-service</artifactId><scope>test</scope></dependency>
     <dependency><groupId>io.ottla</groupId><artifactId>broker-service</artifactId><version>${project.version}</version><type>test-jar</type><scope>test</scope></dependency>
     <dependency><groupId>io.ottla</groupId><artifactId>cli</artifactId><scope>test</scope></dependency>
-    <!-- This dependency only ensures that the archive is built first, because a test unpacks it. -->
+    <!-- These two dependencies only set the build order: a test unpacks the archive, and an example uses ottla-test. -->
+    <dependency>
+      <groupId>io.ottla</groupId><artifactId>ottla-test</artifactId><version>${project.version}</version>
+      <type>pom</type><scope>test</scope>
+      <exclusions><exclusion><groupId>*</groupId><artifactId>*</artifactId></exclusion></exclusions>
+    </dependency>
     <dependency><groupId>io.ottla</groupId><artifactId>distribution</artifactId><version>${project.version}</version><type>pom</type><scope>test</scope></dependency>
     <dependency><groupId>org.apache.kafka</groupId><artifactId>kafka-clients</artifactId><scope>test</scope></dependency>
     <dependency><groupId>org.awaitility</groupId><artifactId>awaitility</artifactId><scope>test</scope></dependency>
