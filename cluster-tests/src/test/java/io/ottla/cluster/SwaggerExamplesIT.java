@@ -24,7 +24,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
 /** Sends every example of Swagger UI to a cluster that an application uses. No webhook destination is allowed. */
-@Tag("clients")
+@Tag("examples")
 class SwaggerExamplesIT {
   private static final Duration LIMIT = Duration.ofSeconds(60);
   private static final String V3 = "/v3/clusters/-";
