@@ -26,7 +26,9 @@ fs.rmSync(sources, { recursive: true, force: true });
 // mdBook renders only the pages that the navigation lists.
 const linked = writeSources(pages, sources).map((file) => `  - [\`${file}\`](<${pageOf(file)}>)`);
 fs.writeFileSync(path.join(sources, 'SUMMARY.md'), [...summary, '- [Source files]()', ...linked, ''].join('\n'));
-for (const file of ['book.toml', 'site.css']) fs.cpSync(path.join(import.meta.dirname, file), path.join(output, file));
+for (const file of ['book.toml', 'site.css', 'search.js']) {
+  fs.cpSync(path.join(import.meta.dirname, file), path.join(output, file));
+}
 
 // A warning fails the build too: mdBook warns about text such as <topic>, which a browser would hide.
 const mdbook = spawnSync('mdbook', ['build', output], {

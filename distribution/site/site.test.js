@@ -5,6 +5,7 @@ import os from 'node:os';
 import path from 'node:path';
 import process from 'node:process';
 import { after, test } from 'node:test';
+import vm from 'node:vm';
 
 const scratch = fs.mkdtempSync(path.join(os.tmpdir(), 'ottla-site-'));
 after(() => fs.rmSync(scratch, { recursive: true }));
@@ -45,6 +46,17 @@ test('linked files and directories outside the manual become pages', () => {
   assert.match(site.read('k8s/broker.yaml.html'), /StatefulSet/);
   assert.doesNotMatch(site.read('k8s.html'), /secret/);
   assert.equal(site.read('docs/api.json'), '{}');
+});
+
+test('the search finds the parts of a name', () => {
+  const site = build('# Guide\n\nSet `http.trusted.proxies`, and look for `event=log_kept`.');
+  const browser = vm.createContext({ window: { search: {} } });
+  for (const [script] of site.read('index.html').matchAll(/\b(elasticlunr|searchindex|search)-[\w.]+\.js/g)) {
+    vm.runInContext(site.read(script), browser);
+  }
+  const { index, search_options: options } = browser.window.search;
+  const hits = (/** @type {string} */ term) => browser.elasticlunr.Index.load(index).search(term, options).length;
+  assert.deepEqual(['http.trus', 'trusted.proxies', 'log_kept', 'rusted'].map(hits), [1, 1, 1, 0]);
 });
 
 test('a missing file, a missing heading and an image from another host fail the build', () => {
