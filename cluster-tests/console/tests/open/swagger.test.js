@@ -21,6 +21,31 @@ test('the filter finds the operations of a group by their method and path', asyn
   await screenshot(page, 'filter');
 });
 
+test('the body is the example of the selected media type, also after a change of the group', async (t) => {
+  const page = await openSwaggerUi(t);
+  const operation = page.locator('.opblock[id$="-produceBody"]');
+  const expectBody = (pattern) =>
+    eventually(async () => assert.match(await operation.locator('textarea').inputValue(), pattern));
+  await expand(operation);
+  await selectGroup(page, 'Records and transactions');
+  await expand(operation);
+  await operation.getByLabel('Request content type').selectOption('text/plain');
+  await expectBody(/^hello$/);
+
+  await selectGroup(page, 'Everyday operations');
+  assert.equal(await page.locator('.opblock.is-open').count(), 0);
+  await expand(operation);
+  await expectBody(/"amount": 12/);
+});
+
+test('the address of an open operation restores its group and opens it', async (t) => {
+  const page = await openSwaggerUi(t);
+  await selectGroup(page, 'Schema registry');
+  const execute = await expand(page.locator('.opblock[id$="-deleteRegistryConfig"]'));
+  await page.reload();
+  await execute.waitFor();
+});
+
 test('a change of the whole registry is not sent without a confirmation', async (t) => {
   const page = await openSwaggerUi(t);
   await selectGroup(page, 'Schema registry');

@@ -58,6 +58,27 @@ function keepCredentials() {
   return { statePlugins: { auth: { wrapActions: { restoreAuthorization: () => () => {} } } } };
 }
 
+/**
+ * A plug-in that closes the operations and discards their bodies when the user selects another group. Groups share
+ * operations, but not their media types. Restoring many open operations at once would also block the page.
+ */
+function resetOperations() {
+  const type = 'ottla_reset_operations';
+  const discard = (/** @type {string} */ key) => ({
+    reducers: { [type]: (/** @type {any} */ state) => state.delete(key) },
+  });
+  /** @type {(original: (url: string) => unknown, system: any) => (url: string) => unknown} */
+  const updateUrl = (original, system) => (url) => {
+    // The first group keeps the operation that a link has opened.
+    const previous = system.specSelectors.url();
+    if (previous && previous !== url) system.getStore().dispatch({ type });
+    return original(url);
+  };
+  return {
+    statePlugins: { spec: { wrapActions: { updateUrl } }, layout: discard('shown'), oas3: discard('requestData') },
+  };
+}
+
 window.addEventListener('load', () => {
   const { SwaggerUIBundle, SwaggerUIStandalonePreset } = /** @type {any} */ (window);
   SwaggerUIBundle({
@@ -65,7 +86,7 @@ window.addEventListener('load', () => {
     configUrl: '../openapi/groups',
     layout: 'StandaloneLayout',
     presets: [SwaggerUIBundle.presets.apis, SwaggerUIStandalonePreset],
-    plugins: [SwaggerUIBundle.plugins.DownloadUrl, operationFilter, keepCredentials],
+    plugins: [SwaggerUIBundle.plugins.DownloadUrl, operationFilter, keepCredentials, resetOperations],
     deepLinking: true,
     defaultModelsExpandDepth: 0,
     displayRequestDuration: true,
