@@ -1,7 +1,7 @@
 // Swagger UI at 1280 × 800: the first steps, the layout, the groups and the filter.
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { eventually } from '../../kit/cluster.js';
+import { api, eventually } from '../../kit/cluster.js';
 import { expand, openSwaggerUi, screenshot, selectGroup, takeFirstSteps } from '../../kit/swagger.js';
 
 test('the first three examples create a topic, produce a record and read it as JSON', async (t) => {
@@ -36,6 +36,18 @@ test('the body is the example of the selected media type, also after a change of
   assert.equal(await page.locator('.opblock.is-open').count(), 0);
   await expand(operation);
   await expectBody(/"amount": 12/);
+});
+
+test('the broker accepts the NDJSON example as the page sends it', async (t) => {
+  const page = await openSwaggerUi(t);
+  await api('PUT', '/topics/swagger-example', {});
+  await selectGroup(page, 'Records and transactions');
+  const operation = page.locator('.opblock[id$="-produceBody"]');
+  const execute = await expand(operation);
+  await operation.getByLabel('Request content type').selectOption('application/x-ndjson');
+  await eventually(async () => assert.match(await operation.locator('textarea').inputValue(), /each line/));
+  await execute.click();
+  assert.equal(await operation.locator('.live-responses-table tbody .response-col_status').innerText(), '200');
 });
 
 test('the address of an open operation restores its group and opens it', async (t) => {
