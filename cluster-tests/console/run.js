@@ -27,7 +27,7 @@ rmSync(dataDir, { recursive: true, force: true });
 try {
   await up('--set', 'webhook.allowed.destinations=127.0.0.1/32');
   for (const name of process.argv.length > 2 ? process.argv.slice(2) : ['empty', 'open', 'faults', 'secured']) {
-    if (name === 'secured') {
+    if (name.endsWith('secured')) {
       await v3('POST', '/users', { user_name: 'admin', password: PASSWORD });
       await up('--restart', ...SECURITY.flatMap((setting) => ['--set', setting]));
     }
