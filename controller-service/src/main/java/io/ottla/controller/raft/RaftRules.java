@@ -106,9 +106,12 @@ public class RaftRules {
     return termHasCommitted && !changeIsPending;
   }
 
-  /** Returns whether an observer has caught up enough to become a voter (Raft dissertation §4.2.1). */
+  /**
+   * Returns whether an observer has caught up enough to become a voter (Raft dissertation §4.2.1). After an append has
+   * timed out, an observer with the whole log is not replicating until the next entry, which may never come.
+   */
   public boolean isCaughtUp(boolean replicating, long lag, int maxLag) {
-    return replicating && lag <= maxLag;
+    return lag == 0 || (replicating && lag <= maxLag);
   }
 
   /** Returns how many voters must hold an entry to commit it. A leader that is being removed does not count itself. */

@@ -169,6 +169,23 @@ final class MembershipTest {
   }
 
   @Test
+  void observerWithTheWholeLogIsAddedAlthoughItsLastAppendTimedOut() {
+    var leader = withObserver();
+    leader.propose(1, 1);
+    List<AppendRequest> delayed = leader.taken(AppendRequest.class);
+    for (int passed = 0; passed <= 2 * CoreFixture.CONFIG.appendTimeoutMs(1); passed += 50) {
+      observe(leader, 4);
+      answering(leader, 3, 50);
+    }
+    delayed.forEach(leader::acknowledge);
+    answering(leader, 4, 100);
+
+    leader.change(8, ADD_FOUR);
+
+    assertThat(leader.report().voters()).isEqualTo(voters(1, 4));
+  }
+
+  @Test
   void changeThatWouldLeaveNoAnsweringMajorityIsRefused() {
     var leader = new CoreFixture(3);
     leader.becomeActiveLeader();
