@@ -231,6 +231,8 @@ public enum ErrorCode {
   FENCED_MEMBER_EPOCH(Outcome.REFUSED, false),
   /** The offset request has a wrong epoch; the member can retry after its next heartbeat. */
   STALE_MEMBER_EPOCH(Outcome.REFUSED, false),
+  /** The commit may be a delayed request, because its member has since committed on a newer connection. */
+  STALE_CONNECTION(Outcome.REFUSED, false),
   UNSUPPORTED_ASSIGNOR(Outcome.REFUSED, false),
   INVALID_REGULAR_EXPRESSION(Outcome.REFUSED, false),
   OFFSET_METADATA_TOO_LARGE(Outcome.REFUSED, false),

@@ -135,12 +135,16 @@ public final class AuthorizedKafkaGroups {
 
   // ---- offsets
 
-  /** Commits offsets and returns the errors by partition. A commit of a non-member is audited. */
-  public Map<TopicPartition, ErrorCode> commit(Sender sender, List<OffsetCommit> offsets) {
+  /**
+   * Commits offsets and returns the errors by partition. A commit of a non-member is audited.
+   *
+   * @param connection higher for a connection that the broker has accepted later
+   */
+  public Map<TopicPartition, ErrorCode> commit(Sender sender, long connection, List<OffsetCommit> offsets) {
     return withAllowed(sender.group(), offsets, allowed -> {
       String user = access.limitedUser(context);
-      Supplier<Map<TopicPartition, ErrorCode>> commit = () -> coordinators.call(
-          Local.immediate(sender.group(), (groups, now) -> groups.kafkaOffsets().commit(sender, allowed, user, now)));
+      Supplier<Map<TopicPartition, ErrorCode>> commit = () -> coordinators.call(Local.immediate(sender.group(),
+          (groups, now) -> groups.kafkaOffsets().commit(sender, connection, allowed, user, now)));
       return sender.generation() >= 0
           ? commit.get()
           : AuditedGroupChanges.commit(context.caller(), sender.group(), allowed, commit);

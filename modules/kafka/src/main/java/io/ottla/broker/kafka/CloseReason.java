@@ -24,6 +24,7 @@ enum CloseReason {
   PRODUCE_FAILED("produce with acks=1 or acks=all to receive the error"),
   PRODUCE_ORDER("enable idempotence in the producer"),
   PRODUCE_EXPIRED("raise the user's quota, or configure the producer to send smaller requests"),
+  DELAYED_COMMIT(""),
   METADATA_FAILED("check the broker's connection to the controllers, and its heap size"),
   INTERNAL_ERROR("report this as a bug");
   // @formatter:on

@@ -181,6 +181,8 @@ final class Exchange implements KafkaSession, ClientTransport, AutoCloseable {
     return switch (failure) {
       case CloseException e -> throw e;
       case OttlaException e when e.code() == ErrorCode.AUTHENTICATION_FAILED -> throw credentialsInvalid();
+      case OttlaException e when e.code() == ErrorCode.STALE_CONNECTION ->
+          throw CloseReason.DELAYED_COMMIT.because(String.valueOf(e.getMessage()));
       case OttlaException e -> KafkaErrors.of(e.code(), deniedError()).exception(e.getMessage());
       case ApiException e -> e;
       default -> {
@@ -234,6 +236,11 @@ final class Exchange implements KafkaSession, ClientTransport, AutoCloseable {
   @Override
   public boolean chargeFetch(long bytes) {
     return services.admission().tryCharge(authentication.caller(), Quotas.CONSUME, bytes, 0) == 0;
+  }
+
+  @Override
+  public long connectionNumber() {
+    return client.number();
   }
 
   @Override

@@ -12,6 +12,7 @@ import io.ottla.common.security.Caller;
 import java.util.Map;
 import java.util.Objects;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Supplier;
 import org.apache.kafka.common.protocol.ApiKeys;
 import org.jspecify.annotations.Nullable;
@@ -21,6 +22,9 @@ import org.jspecify.annotations.Nullable;
  * keep for it. Only the connection's reader changes the identity and the software.
  */
 final class KafkaClient {
+  private static final AtomicLong ACCEPTED = new AtomicLong();
+
+  private final long number = ACCEPTED.incrementAndGet();
   private final KafkaServices services;
   private final KafkaListener listener;
   private final String host;
@@ -51,6 +55,11 @@ final class KafkaClient {
     this.host = host;
     this.connectionState = new ConnectionState(services.retryMemory(), services.clock());
     this.sasl = new SaslSession(listener.mechanisms(), host, handle, services.wallClock());
+  }
+
+  /** Returns the position of the connection in the order in which this process has accepted its connections. */
+  long number() {
+    return number;
   }
 
   String host() {

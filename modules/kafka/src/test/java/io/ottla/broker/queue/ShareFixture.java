@@ -317,6 +317,11 @@ public final class ShareFixture {
     }
 
     @Override
+    public long connectionNumber() {
+      return 1;
+    }
+
+    @Override
     public boolean chargeFetch(long bytes) {
       return quota.test(bytes);
     }

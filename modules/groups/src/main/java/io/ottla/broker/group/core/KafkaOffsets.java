@@ -50,10 +50,11 @@ public final class KafkaOffsets {
    * Commits offsets, and returns the errors of the partitions that were left out. A negative offset is stored for
    * {@link #fetch}, because some clients tell -1 (latest) from -2 (earliest). Other readers see no offset.
    *
+   * @param connection the number of the request's connection; see {@link CommitFence}
    * @param user the authenticated user to charge, or null
    */
-  public CoordinatorResult<Map<TopicPartition, ErrorCode>> commit(Sender sender, List<OffsetCommit> offsets,
-      @Nullable String user, Now now) {
+  public CoordinatorResult<Map<TopicPartition, ErrorCode>> commit(Sender sender, long connection,
+      List<OffsetCommit> offsets, @Nullable String user, Now now) {
     return context.execute(() -> {
       CoordinatorContext.requireName(sender.group());
       Group group = members.groupOrEmpty(sender.group());
@@ -68,9 +69,18 @@ public final class KafkaOffsets {
           commits.add(new OfOffset(group.id(), commit.partition(), null));
         }
       }
+      if (member != null) {
+        member.admitCommit(connection, commits.stream().anyMatch(commit -> rewinds(group, commit)));
+      }
       context.write(group.pending().supersededBy(commits), user);
       return errors;
     });
+  }
+
+  private static boolean rewinds(Group group, OfOffset commit) {
+    CommittedOffset before = group.offsets().get(commit.partition());
+    CommittedOffset after = commit.offset();
+    return before != null && (after == null || after.position().offset() < before.position().offset());
   }
 
   /**

@@ -26,6 +26,7 @@ final class Member {
   private Set<TopicIdPartition> withheld = Set.of();
   private MemberSessions.@Nullable Expired suspended;
   private MemberState state;
+  private CommitFence commitFence = CommitFence.NONE;
   private long lastActiveMs = NOT_YET;
   private long rebalanceStartedMs = NOT_YET;
   private long poll;
@@ -49,6 +50,11 @@ final class Member {
     positions.keySet().retainAll(next.owned());
     delivered.keySet().retainAll(next.owned());
     beforeLastPoll.keySet().retainAll(next.owned());
+  }
+
+  /** Passes a Kafka member's commit through its {@link CommitFence}. */
+  void admitCommit(long connection, boolean rewinds) {
+    commitFence = commitFence.admit(connection, rewinds);
   }
 
   // ---- session

@@ -19,7 +19,7 @@ class AssignmentEpochsTest extends KafkaFixture {
     List<OffsetCommit> offsets = IntStream.of(partitions).mapToObj(one -> new OffsetCommit(orders(one), at(5), ""))
         .toList();
     if (!transactional) {
-      return coordinator.kafkaOffsets().commit(sender("a", epoch), offsets, null, now());
+      return coordinator.kafkaOffsets().commit(sender("a", epoch), 1, offsets, null, now());
     }
     VerifiedTransaction transaction = new VerifiedTransaction(1, 1, accepted(coordinator.transactions().watch(GROUP)));
     CoordinatorResult<?> result =

@@ -43,7 +43,7 @@ class ConsumerHeartbeatsTest extends KafkaFixture {
 
     assertThat(accepted(beat("a", 1, ids(0, 1))).epoch()).isEqualTo(3);
     assertThat(accepted(beat("b", 2, null))).isEqualTo(new Reply(4, 500, new TreeSet<>(ids(2, 3))));
-    assertThat(refused(coordinator.kafkaOffsets().commit(sender("a", 1),
+    assertThat(refused(coordinator.kafkaOffsets().commit(sender("a", 1), 1,
         List.of(new OffsetCommit(orders(2), at(1), "")), null, now()))).isEqualTo(ErrorCode.STALE_MEMBER_EPOCH);
     failOver();
     assertThat(accepted(beat("a", 3, null))).isEqualTo(new Reply(3, 500, null));

@@ -122,7 +122,7 @@ class KafkaFixture extends GroupFixture {
   }
 
   CoordinatorResult<Map<TopicPartition, ErrorCode>> commitAs(String id, int generation, long offset) {
-    return coordinator.kafkaOffsets().commit(sender(id, generation),
+    return coordinator.kafkaOffsets().commit(sender(id, generation), 1,
         List.of(new OffsetCommit(orders(0), at(offset), "")), null, now());
   }
 

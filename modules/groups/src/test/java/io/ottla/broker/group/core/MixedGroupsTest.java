@@ -121,7 +121,7 @@ class MixedGroupsTest extends KafkaFixture {
 
   @Test
   void eachPartitionOfACommitHasItsOwnResultAndANegativeOffsetIsNoCommit() {
-    assertThat(accepted(coordinator.kafkaOffsets().commit(sender("", -1),
+    assertThat(accepted(coordinator.kafkaOffsets().commit(sender("", -1), 1,
         List.of(new OffsetCommit(orders(0), at(3), ""),
             new OffsetCommit(orders(1), at(3), "x".repeat(4_097)), new OffsetCommit(orders(4), at(3), "")),
         null, now())))

@@ -20,7 +20,7 @@ class NegativeOffsetsTest extends KafkaFixture {
           new VerifiedTransaction(1, 1, accepted(coordinator.transactions().watch(GROUP))), earliest, null, now()));
       accepted(coordinator.transactions().end(GROUP, 1, 1, true, now()));
     } else {
-      accepted(coordinator.kafkaOffsets().commit(sender("", -1), earliest, null, now()));
+      accepted(coordinator.kafkaOffsets().commit(sender("", -1), 1, earliest, null, now()));
     }
     failOver();
     return accepted(coordinator.kafkaOffsets().fetch(GROUP, null, now()));

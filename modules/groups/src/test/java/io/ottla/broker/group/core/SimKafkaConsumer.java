@@ -181,7 +181,8 @@ abstract class SimKafkaConsumer {
     List<OffsetCommit> commits = List.of(new OffsetCommit(named(partition), new Position(offset, leaderEpoch), ""));
     boolean isOfDeletedTopic = isDeleted(partition); // an earlier commit may still apply to the deleted topic
     sim.call(sim.route(), GroupCall.Local.immediate(GroupSim.GROUP, (groups, now) -> {
-      CoordinatorResult<Map<TopicPartition, ErrorCode>> done = groups.kafkaOffsets().commit(sender, commits, null, now);
+      CoordinatorResult<Map<TopicPartition, ErrorCode>> done =
+          groups.kafkaOffsets().commit(sender, 1, commits, null, now);
       if (isOfDeletedTopic && isApplied(done.result())) {
         sim.guarded(() -> {
           throw sim.violation("I48: " + name + " commits an offset of the deleted " + partition + " for its successor");

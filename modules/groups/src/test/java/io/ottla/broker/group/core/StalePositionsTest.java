@@ -27,7 +27,7 @@ class StalePositionsTest extends KafkaFixture {
   }
 
   private Map<TopicPartition, ErrorCode> errors(Sender sender, OffsetCommit... offsets) {
-    return accepted(coordinator.kafkaOffsets().commit(sender, List.of(offsets), null, now()));
+    return accepted(coordinator.kafkaOffsets().commit(sender, 1, List.of(offsets), null, now()));
   }
 
   private Map<TopicPartition, ErrorCode> stagingErrors(Sender sender, OffsetCommit offset) {

@@ -24,6 +24,9 @@ public interface KafkaSession {
    */
   boolean chargeFetch(long bytes);
 
+  /** Returns a number that is higher for a connection that the broker has accepted later. */
+  long connectionNumber();
+
   /** Returns a handle to the connection that may be kept after the current request. */
   ProducerConnection producerConnection();
 }

@@ -66,8 +66,11 @@ final class OffsetHandlers {
     try {
       failed = groupFacade.forKafkaClient(call.context()).commit(
           new Sender(data.groupId(), data.memberId(), data.groupInstanceId(), data.generationIdOrMemberEpoch()),
-          offsets);
+          call.session().connectionNumber(), offsets);
     } catch (OttlaException e) {
+      if (e.code() == ErrorCode.STALE_CONNECTION) {
+        throw e; // closes the connection
+      }
       return new OffsetCommitResponse(OffsetCommitRequest.getErrorResponse(data, commitError(call, data.groupId(), e)));
     }
     OffsetCommitResponseData response = new OffsetCommitResponseData();

@@ -139,6 +139,11 @@ final class TestClient implements KafkaSession, ProducerConnection {
   }
 
   @Override
+  public long connectionNumber() {
+    return 1;
+  }
+
+  @Override
   public boolean chargeFetch(long bytes) {
     return true;
   }
