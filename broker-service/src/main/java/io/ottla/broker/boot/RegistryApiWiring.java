@@ -7,6 +7,7 @@ import io.ottla.broker.http.api.registry.RegistryCopyController;
 import io.ottla.broker.http.api.registry.RegistrySettingsController;
 import io.ottla.broker.http.api.registry.SchemasController;
 import io.ottla.broker.http.api.registry.SubjectsController;
+import io.ottla.broker.registry.RegistrationWarnings;
 import io.ottla.common.config.NodeConfig;
 import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Configuration;
@@ -15,7 +16,7 @@ import org.springframework.context.annotation.Import;
 /** Spring configuration of the schema registry's routes. */
 @Configuration(proxyBeanMethods = false)
 @Import({SubjectsController.class, SchemasController.class, CompatibilityController.class,
-    RegistrySettingsController.class, RegistryCopyController.class})
+    RegistrySettingsController.class, RegistryCopyController.class, RegistrationWarnings.class})
 class RegistryApiWiring {
   @Bean
   RegistryBodies registryBodies(NodeConfig config) {

@@ -1,12 +1,14 @@
 package io.ottla.broker.http.api.registry;
 
 import io.ottla.broker.http.api.MediaTypes;
+import io.ottla.broker.http.api.Warnings;
 import io.ottla.broker.http.api.docs.ApiDoc;
 import io.ottla.broker.http.api.docs.ErrorResponse;
 import io.ottla.broker.http.api.registry.RegistryJson.RegistrySchemaRequest;
 import io.ottla.broker.http.api.registry.RegistryJson.RegistryVersion;
 import io.ottla.broker.registry.AuthorizedRegistry;
 import io.ottla.broker.registry.RegisteredVersion;
+import io.ottla.broker.registry.RegistrationWarnings;
 import io.ottla.broker.registry.RegistryAdmin;
 import io.ottla.broker.registry.SubjectQueries;
 import io.ottla.broker.registry.Submission;
@@ -36,9 +38,11 @@ import org.springframework.web.bind.annotation.RestController;
 @Tag(name = RegistryJson.TAG)
 public final class SubjectsController {
   private final RegistryBodies bodies;
+  private final RegistrationWarnings warnings;
 
-  public SubjectsController(RegistryBodies bodies) {
+  public SubjectsController(RegistryBodies bodies, RegistrationWarnings warnings) {
     this.bodies = bodies;
+    this.warnings = warnings;
   }
 
   @Operation(operationId = "registerSchema", summary = "Register a schema",
@@ -59,6 +63,7 @@ public final class SubjectsController {
       HttpServletRequest request, HttpServletResponse response) throws IOException {
     Submission submission = bodies.schema(request, response);
     RegisteredVersion registered = registry.register(subject, submission);
+    warnings.of(registered).forEach(warning -> Warnings.add(response, warning));
     return RegistryVersion.of(registered, expectsOwnForm(request, submission) ? _ -> submission.content().text()
         : RegistryQuery.printer(queries, request, response));
   }

@@ -1,6 +1,7 @@
 package io.ottla.broker.registry.format;
 
 import java.nio.ByteBuffer;
+import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -15,6 +16,11 @@ public interface PayloadCodec {
   /** Returns the name for the subject name strategies, or null if the schema has none. */
   @Nullable
   String recordName();
+
+  /** Returns a few warnings about declarations that are valid, but give values a meaning that is rarely intended. */
+  default List<String> warnings() {
+    return List.of();
+  }
 
   /** Checks that the payload decodes completely, with no bytes left over. */
   void validate(ByteBuffer payload, PayloadBudget budget);
