@@ -4,6 +4,11 @@ package io.ottla.broker.registry.format;
 public enum JsonMapping {
   /** The mapping of typed topics: bare union values and readable logical types, or Protobuf's original field names. */
   PLAIN,
+  /**
+   * Like {@link #PLAIN}, but Avro input must have the form of the output: no string is converted to a number, a Boolean
+   * or null, times are ISO-8601, and a bare value fits only one branch. Such input has the same payload in both.
+   */
+  STRICT,
   /** The mapping of the REST Proxy's formats: Avro's JSON encoding, or Protobuf's lowerCamelCase names. */
   PROXY
 }

@@ -4,7 +4,9 @@ import io.ottla.common.memory.HeldMemory;
 import java.io.OutputStream;
 import java.nio.ByteBuffer;
 import java.util.Arrays;
+import java.util.BitSet;
 import java.util.Objects;
+import org.jspecify.annotations.Nullable;
 
 /**
  * A growable, reusable byte array whose capacity is charged to a request's memory. A write fails with
@@ -19,6 +21,8 @@ public final class PayloadOutput extends OutputStream {
   private final int maxBytes;
   private byte[] bytes = EMPTY;
   private int size;
+  private @Nullable BitSet namedBranches;
+  private int namedBranchesBytes;
 
   public PayloadOutput(HeldMemory memory, int maxBytes) {
     this.memory = memory;
@@ -59,12 +63,32 @@ public final class PayloadOutput extends OutputStream {
     write((int) rest);
   }
 
-  /** Inserts bytes at an index, and moves the later bytes up. */
-  public void insert(int index, byte[] source) {
+  /** Inserts the start of a JSON object that names a union's branch, and moves the later bytes up. */
+  public void insertBranchName(int index, byte[] source) {
     ensure(source.length);
     System.arraycopy(bytes, index, bytes, index + source.length, size - index);
     System.arraycopy(source, 0, bytes, index, source.length);
     size += source.length;
+    int needed = 2 * (bytes.length / Byte.SIZE); // a BitSet grows by doubling
+    if (needed > namedBranchesBytes) {
+      memory.add((long) needed - namedBranchesBytes);
+      namedBranchesBytes = needed;
+    }
+    BitSet starts = namedBranches != null ? namedBranches : new BitSet();
+    for (int inner = starts.length() - 1; inner >= index; inner = starts.previousSetBit(inner - 1)) {
+      starts.set(inner + source.length);
+      starts.clear(inner);
+    }
+    starts.set(index);
+    namedBranches = starts;
+  }
+
+  /**
+   * Returns the index of each object that names a union's branch, or null if there is none. The JSON alone does not
+   * distinguish such an object from a record or a map. The caller may keep the result after a {@link #reset}.
+   */
+  public @Nullable BitSet namedBranches() {
+    return namedBranches;
   }
 
   private void ensure(int more) {
@@ -90,10 +114,14 @@ public final class PayloadOutput extends OutputStream {
 
   public void truncate(int newSize) {
     size = Objects.checkIndex(newSize, size + 1);
+    if (namedBranches != null) {
+      namedBranches.clear(size, Integer.MAX_VALUE);
+    }
   }
 
   public void reset() {
     size = 0;
+    namedBranches = null;
   }
 
   /** Returns the backing array, which is valid up to {@link #size()}. A later write may replace it. */
@@ -112,9 +140,10 @@ public final class PayloadOutput extends OutputStream {
 
   /** Empties this output and returns its memory. */
   public void release() {
-    memory.add(-bytes.length);
+    memory.add(-(long) bytes.length - namedBranchesBytes);
     bytes = EMPTY;
-    size = 0;
+    namedBranchesBytes = 0;
+    reset();
   }
 
   @Override

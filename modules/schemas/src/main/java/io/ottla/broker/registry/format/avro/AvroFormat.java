@@ -35,7 +35,7 @@ public final class AvroFormat implements SchemaFormat {
           "The Avro schema is invalid: " + Objects.requireNonNullElse(e.getMessage(), "an attribute is malformed"));
     }
     TypeGraph graph = new TypeGraph(schema, strict, referenced);
-    return new AvroSchema(SchemaText.checked(canonical), graph.root(), graph.bytes());
+    return new AvroSchema(SchemaText.checked(canonical), graph);
   }
 
   /** The replacement of the deprecated method cannot print the types of references by name. */

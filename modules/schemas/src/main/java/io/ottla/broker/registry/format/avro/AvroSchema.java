@@ -18,11 +18,13 @@ final class AvroSchema implements ParsedSchema, PayloadCodec {
   private final String canonicalText;
   private final AvroType root;
   private final long weight;
+  private final List<String> warnings;
 
-  AvroSchema(String canonicalText, AvroType root, long graphBytes) {
+  AvroSchema(String canonicalText, TypeGraph graph) {
     this.canonicalText = canonicalText;
-    this.root = root;
-    this.weight = 2L * canonicalText.length() + graphBytes;
+    this.root = graph.root();
+    this.weight = 2L * canonicalText.length() + graph.bytes();
+    this.warnings = graph.warnings();
   }
 
   @Override
@@ -53,6 +55,11 @@ final class AvroSchema implements ParsedSchema, PayloadCodec {
   @Override
   public @Nullable String recordName() {
     return root.kind == Schema.Type.RECORD ? root.name : null;
+  }
+
+  @Override
+  public List<String> warnings() {
+    return warnings;
   }
 
   @Override

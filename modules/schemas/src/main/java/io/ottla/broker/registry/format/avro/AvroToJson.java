@@ -21,7 +21,7 @@ final class AvroToJson {
 
   AvroToJson(PayloadReader in, JsonMapping mapping, PayloadOutput out, PayloadBudget budget) {
     this.in = in;
-    this.plain = mapping == JsonMapping.PLAIN;
+    this.plain = mapping != JsonMapping.PROXY;
     this.out = out;
     this.budget = budget;
   }
@@ -84,7 +84,7 @@ final class AvroToJson {
   }
 
   private void writeBinary(AvroType type, int length) {
-    int from = in.takeBinary(type, length);
+    int from = in.takeStoredBinary(type, length);
     int to = from + length;
     if (!plain) {
       JsonText.writeLatin1(in.bytes(), from, to, out);
@@ -156,12 +156,12 @@ final class AvroToJson {
       opening[0] = '{';
       System.arraycopy(name, 0, opening, 1, name.length);
       opening[name.length + 1] = ':';
-      out.insert(start, opening);
+      out.insertBranchName(start, opening);
       out.write('}');
     }
   }
 
-  /** Returns whether the encoder would fail to select the same branch for the bare value that was just written. */
+  /** Returns whether the strict mapping would not select the same branch for the bare value just written. */
   private boolean isAmbiguous(AvroType union, AvroType branch, int start, int depth) {
     if ((branch.jsonKinds & union.contestedKinds) == 0) {
       return false;

@@ -51,12 +51,18 @@ final class AvroType {
   int fixedSize;
   @Nullable
   Decimal decimal;
+  /** Whether the schema calls these bytes a decimal, but not in a valid way, so that their plain form is base64. */
+  boolean ignoredDecimal;
   @Nullable
   TimeType time;
   /** The {@link JsonTape} kinds that the plain form of this type can have, as a bit mask. */
   int jsonKinds;
   /** For a union, the JSON kinds for which a bare value does not identify the branch by its kind alone. */
   int contestedKinds;
+  /** For a union, whether a branch has strings as its plain form, so that no string stands for a number or Boolean. */
+  boolean takesStrings;
+  /** For a union, whether an empty string stands for null, as an empty CSV cell does in a column of numbers. */
+  boolean emptyIsNull;
 
   AvroType(Schema.Type kind, String name) {
     this.kind = kind;
@@ -65,6 +71,14 @@ final class AvroType {
 
   AvroType element() {
     return children[0];
+  }
+
+  boolean isBinary() {
+    return kind == Schema.Type.BYTES || kind == Schema.Type.FIXED;
+  }
+
+  boolean isFloatingPoint() {
+    return kind == Schema.Type.FLOAT || kind == Schema.Type.DOUBLE;
   }
 
   boolean isNamed() {

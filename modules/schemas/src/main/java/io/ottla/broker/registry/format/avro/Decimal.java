@@ -4,6 +4,7 @@ import io.ottla.broker.registry.format.InvalidPayloadException;
 import io.ottla.broker.registry.format.PayloadBudget;
 import java.math.BigDecimal;
 import java.math.BigInteger;
+import java.util.regex.Pattern;
 
 /** Avro's logical type {@code decimal}: an unscaled big-endian integer in two's complement, with a fixed scale. */
 record Decimal(int precision, int scale) {
@@ -11,6 +12,12 @@ record Decimal(int precision, int scale) {
   private static final int MAX_DIGITS = 1_000;
   private static final int MAX_LONG_DIGITS = 18;
   private static final int MAX_TEXT_LENGTH = 2 * MAX_DIGITS + 20;
+  private static final Pattern NUMBER = Pattern.compile("[+-]?(\\d++(\\.\\d*+)?|\\.\\d++)([eE][+-]?\\d++)?");
+
+  /** Returns whether a text that stands for bytes was probably meant as a number. */
+  static boolean looksLikeNumber(String text) {
+    return NUMBER.matcher(text).matches();
+  }
 
   private int digits() {
     return Math.min(precision, MAX_DIGITS);
@@ -47,6 +54,11 @@ record Decimal(int precision, int scale) {
     }
   }
 
+  /** Checks only that a stored value is short enough to be formatted. */
+  void checkConvertible(byte[] bytes, int from, int length, PayloadBudget budget) {
+    new Decimal(MAX_DIGITS, scale).check(bytes, from, length, budget);
+  }
+
   /** Skips the leading bytes that only extend the sign. */
   private static int significantStart(byte[] bytes, int from, int end) {
     int start = from;
@@ -63,7 +75,7 @@ record Decimal(int precision, int scale) {
     return new BigDecimal(size == 0 ? BigInteger.ZERO : new BigInteger(bytes, start, size), scale);
   }
 
-  /** Formats a value that has passed {@link #check}. */
+  /** Formats a value that has passed {@link #checkConvertible}. */
   String format(byte[] bytes, int from, int length, PayloadBudget budget) {
     BigDecimal value = read(bytes, from, length, budget);
     return scale > MAX_DIGITS ? value.toString() : value.toPlainString();

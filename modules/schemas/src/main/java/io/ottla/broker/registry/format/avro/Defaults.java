@@ -13,8 +13,11 @@ import java.util.Arrays;
 import java.util.Iterator;
 import java.util.LinkedHashMap;
 import java.util.Map;
+import java.util.Set;
+import org.apache.avro.Schema;
 import org.apache.avro.io.Encoder;
 import org.apache.avro.io.EncoderFactory;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Validates the defaults of a schema's fields, and converts them to Avro's binary encoding. A default uses Avro's JSON
@@ -28,23 +31,40 @@ final class Defaults {
 
   private record Declaration(AvroType owner, AvroType.Field field, JsonNode value, boolean mustBeValid) {}
 
+  /** The default of a decimal that is written as a number instead of as bytes. */
+  private record SpelledDecimal(AvroType type, int scale, String text) {
+    byte[] unscaled() {
+      return Arrays.copyOf(text.getBytes(ISO_8859_1), type.kind == Schema.Type.FIXED ? type.fixedSize : text.length());
+    }
+  }
+
   private final Map<AvroType.Field, Declaration> declarations = new LinkedHashMap<>();
   private final PayloadOutput out = new PayloadOutput(HeldMemory.unlimited(), Integer.MAX_VALUE);
   private final Encoder encoder = EncoderFactory.get().directBinaryEncoder(out, null);
   private long steps;
   private long totalBytes;
+  /** The first such decimal in the current default. */
+  private @Nullable SpelledDecimal spelled;
 
   void add(AvroType owner, AvroType.Field field, JsonNode value, boolean mustBeValid) {
     declarations.put(field, new Declaration(owner, field, value, mustBeValid));
   }
 
-  /** Stores each valid default in its field, and returns their heap size. The type graph must be complete. */
-  long encodeAll() {
+  /**
+   * Stores each valid default in its field, and returns their heap size. The type graph must be complete.
+   *
+   * @param referenced the names of the records that get no warnings
+   */
+  long encodeAll(DecimalWarnings warnings, Set<String> referenced) {
     for (Declaration declaration : declarations.values()) {
       AvroType.Field field = declaration.field();
       if (encode(field.type, declaration.value())) {
         field.defaultValue = out.toByteArray();
         totalBytes += out.size();
+        if (spelled != null && !referenced.contains(declaration.owner().name)) {
+          warnings.numberAsDefault(DecimalWarnings.describe(declaration.owner(), field.name), spelled.text(),
+              spelled.unscaled(), spelled.scale());
+        }
       } else if (declaration.mustBeValid()) {
         throw new InvalidSchemaException("The Avro schema is invalid: the default "
             + SchemaText.shorten(declaration.value().toString(), 100) + " of the field " + declaration.owner().name
@@ -56,6 +76,7 @@ final class Defaults {
 
   private boolean encode(AvroType type, JsonNode value) {
     out.reset();
+    spelled = null;
     try {
       return write(type, value, 0);
     } catch (IOException e) {
@@ -68,6 +89,9 @@ final class Defaults {
     spend(value.isTextual() ? value.textValue().length() : 0);
     if (depth > SchemaText.MAX_DEPTH || !hasFormOf(type, value)) {
       return false;
+    }
+    if (spelled == null && type.decimal != null && Decimal.looksLikeNumber(value.textValue())) {
+      spelled = new SpelledDecimal(type, type.decimal.scale(), value.textValue());
     }
     switch (type.kind) {
       case NULL -> encoder.writeNull();
@@ -154,12 +178,14 @@ final class Defaults {
 
   private boolean writeUnion(AvroType union, JsonNode value, int depth) throws IOException {
     int start = out.size();
+    SpelledDecimal before = spelled;
     for (int i = 0; i < union.children.length; i++) {
       encoder.writeIndex(i);
       if (write(union.children[i], value, depth)) {
         return true;
       }
       out.truncate(start);
+      spelled = before;
     }
     return false;
   }

@@ -17,9 +17,13 @@ import org.jspecify.annotations.Nullable;
 /**
  * Converts one JSON value to an Avro payload.
  *
- * <p>In the plain mapping, a union takes a bare value if exactly one branch fits, or {@code {"branch":value}}. If an
+ * <p>In the strict mapping, a union takes a bare value if exactly one branch fits, or {@code {"branch":value}}. If an
  * object can be read in both ways, it is a bare value in a union with one branch other than null. In any other union,
  * it selects a branch, because some values have no other form. Branches are tried in dry runs, which write nothing.
+ *
+ * <p>The plain mapping is lenient: it also converts strings, and gives a scalar that fits several branches its
+ * {@linkplain ScalarBranches natural one}. Leniency never changes the payload of a value that fits strictly, because
+ * the bytes of a key determine its partition.
  */
 final class JsonToAvro {
   private static final int ABSENT = 0;
@@ -29,6 +33,9 @@ final class JsonToAvro {
   private static final int KEY_BYTES = 100;
   private static final int[] EMPTY = {};
 
+  /** The index of a branch that fits, and the token of its value. */
+  private record Selection(int branch, int token) {}
+
   private final JsonTape json;
   private final boolean plain;
   private final PayloadBudget budget;
@@ -37,13 +44,15 @@ final class JsonToAvro {
   private @Nullable Encoder discarding;
   private @Nullable PayloadReader defaults;
   private boolean dryRun;
+  private boolean lenient;
   /** A stack with the token of each field of the records in progress. The root's token is never a field's. */
   private int[] fieldTokens = EMPTY;
   private int fieldCount;
 
   JsonToAvro(JsonTape json, JsonMapping mapping, OutputStream output, PayloadBudget budget) {
     this.json = json;
-    this.plain = mapping == JsonMapping.PLAIN;
+    this.plain = mapping != JsonMapping.PROXY;
+    this.lenient = mapping == JsonMapping.PLAIN;
     this.budget = budget;
     this.scalars = new ScalarEncoder(json, plain, budget);
     this.out = EncoderFactory.get().directBinaryEncoder(output, null);
@@ -52,6 +61,7 @@ final class JsonToAvro {
   void convert(AvroType root) {
     try {
       if (root.kind == Schema.Type.BYTES) {
+        scalars.rejectNumberAsBase64(root, JsonTape.ROOT);
         out.writeFixed(scalars.binary(root, JsonTape.ROOT));
       } else {
         write(root, JsonTape.ROOT, 0);
@@ -63,7 +73,7 @@ final class JsonToAvro {
 
   /** Returns whether a plain value that fits a branch selects that branch without its name. */
   static boolean selectsBareValue(JsonTape json, AvroType union, AvroType branch, int depth, PayloadBudget budget) {
-    JsonToAvro trials = new JsonToAvro(json, JsonMapping.PLAIN, OutputStream.nullOutputStream(), budget);
+    JsonToAvro trials = new JsonToAvro(json, JsonMapping.STRICT, OutputStream.nullOutputStream(), budget);
     int named = trials.namedBranch(union, JsonTape.ROOT);
     if (named != NO_BRANCH && trials.failure(union.children[named], trials.onlyValue(JsonTape.ROOT), depth) == null) {
       return false;
@@ -89,7 +99,12 @@ final class JsonToAvro {
           writeProxyUnion(type, token, depth);
         }
       }
-      default -> scalars.write(type, token, out);
+      default -> {
+        if (!dryRun) { // this rejection must not make a union select another branch
+          scalars.rejectNumberAsBase64(type, token);
+        }
+        scalars.write(type, token, lenient, out);
+      }
     }
   }
 
@@ -208,49 +223,88 @@ final class JsonToAvro {
 
   private void writePlainUnion(AvroType union, int token, int depth) throws IOException {
     int named = namedBranch(union, token);
-    if (named != NO_BRANCH && (union.jsonKinds & JsonTape.OBJECT) == 0) {
+    if (named != NO_BRANCH && !mayBeBare(union, named, token)) {
       writeNamed(union, named, token, depth);
-    } else if (named != NO_BRANCH) {
-      writeBareOrNamed(union, named, token, depth);
-    } else if ((json.kind(token) & union.contestedKinds) != 0) {
-      writeTried(union, onlyFittingBranch(union, token, depth), token, depth);
+    } else if (lenient && json.kind(token) < JsonTape.ARRAY) {
+      int index = scalarBranch(union, token, depth);
+      out.writeIndex(index);
+      if (union.children[index].kind != Schema.Type.NULL) {
+        write(union.children[index], token, depth);
+      }
+    } else if (named != NO_BRANCH || (json.kind(token) & union.contestedKinds) != 0) {
+      writeContested(union, named, token, depth);
     } else {
-      int index = firstCandidate(union, token);
+      int index = firstCandidate(union, token, json.kind(token));
       out.writeIndex(index);
       write(union.children[index], token, depth);
     }
   }
 
-  /** Writes an object whose only member is named like a branch, in a union that also takes bare objects. */
-  private void writeBareOrNamed(AvroType union, int named, int token, int depth) throws IOException {
-    if (union.isOptional()) {
-      int bare = firstCandidate(union, token);
-      if (failure(union.children[bare], token, depth) == null) {
-        writeTried(union, bare, token, depth);
-      } else {
-        writeNamed(union, named, token, depth);
+  /** Returns false if an object that is named like a branch is no bare value, as far as that needs no dry run. */
+  private boolean mayBeBare(AvroType union, int named, int token) {
+    if ((union.jsonKinds & JsonTape.OBJECT) == 0) {
+      return false;
+    }
+    AvroType bare = union.children[firstCandidate(union, token, JsonTape.OBJECT)];
+    return !union.isOptional() || bare.kind == Schema.Type.MAP || bare.indexes.containsKey(union.children[named].name);
+  }
+
+  private int scalarBranch(AvroType union, int token, int depth) {
+    if (union.emptyIsNull && json.kind(token) == JsonTape.STRING && json.length(token) == 0) {
+      return firstCandidate(union, token, JsonTape.NULL);
+    }
+    int kind = union.takesStrings ? json.kind(token) : scalars.spelledKind(token);
+    if ((kind & union.contestedKinds) == 0) {
+      return firstCandidate(union, token, kind);
+    }
+    budget.spend(union.children.length);
+    return new ScalarBranches(json, scalars).select(union, token, kind, branch -> failure(branch, token, depth));
+  }
+
+  /** Writes a value whose branch only dry runs can determine. A branch that fits strictly takes precedence. */
+  private void writeContested(AvroType union, int named, int token, int depth) throws IOException {
+    boolean wasLenient = lenient;
+    lenient = false;
+    Selection selection;
+    try {
+      selection = select(union, named, token, depth);
+    } catch (InvalidPayloadException e) {
+      if (!wasLenient || e.isLimit()) {
+        throw e;
       }
-      return;
+      lenient = true;
+      selection = select(union, named, token, depth);
+    }
+    // Repeating a dry run at each level would take exponential time.
+    if (!dryRun) {
+      out.writeIndex(selection.branch());
+      write(union.children[selection.branch()], selection.token(), depth);
+    }
+    lenient = wasLenient;
+  }
+
+  /** @param named the branch whose name the object's only member has, or {@link #NO_BRANCH} */
+  private Selection select(AvroType union, int named, int token, int depth) {
+    if (named == NO_BRANCH) {
+      return new Selection(onlyFittingBranch(union, token, depth), token);
+    }
+    if (union.isOptional()) {
+      int bare = firstCandidate(union, token, JsonTape.OBJECT);
+      if (failure(union.children[bare], token, depth) == null) {
+        return new Selection(bare, token);
+      }
     }
     InvalidPayloadException failure = failure(union.children[named], onlyValue(token), depth);
     if (failure == null) {
-      writeTried(union, named, onlyValue(token), depth);
-      return;
+      return new Selection(named, onlyValue(token));
     }
-    int bare;
+    if (union.isOptional()) {
+      throw failure.within(json.text(json.first(token)));
+    }
     try {
-      bare = onlyFittingBranch(union, token, depth);
+      return new Selection(onlyFittingBranch(union, token, depth), token);
     } catch (InvalidPayloadException e) {
       throw e.isLimit() ? e : failure.within(json.text(json.first(token)));
-    }
-    writeTried(union, bare, token, depth);
-  }
-
-  /** Writes a value that is known to fit. Repeating a dry run at each level would take exponential time. */
-  private void writeTried(AvroType union, int index, int token, int depth) throws IOException {
-    if (!dryRun) {
-      out.writeIndex(index);
-      write(union.children[index], token, depth);
     }
   }
 
@@ -277,12 +331,12 @@ final class JsonToAvro {
     return (branch.jsonKinds & json.kind(token)) != 0;
   }
 
-  private int firstCandidate(AvroType union, int token) {
+  private int firstCandidate(AvroType union, int token, int kind) {
     if (union.children.length > 8) {
       budget.spend(union.children.length / 8);
     }
     for (int i = 0; i < union.children.length; i++) {
-      if (hasKindOf(union.children[i], token)) {
+      if ((union.children[i].jsonKinds & kind) != 0) {
         return i;
       }
     }

@@ -79,7 +79,7 @@ final class PayloadReader implements AutoCloseable {
     open(Input.EMPTY, 0, 0);
   }
 
-  /** Returns the array to which the results of {@link #takeString} and {@link #takeBinary} refer. */
+  /** Returns the array to which the results of {@link #takeString} and {@link #takeStoredBinary} refer. */
   byte[] bytes() {
     return input.bytes;
   }
@@ -108,7 +108,7 @@ final class PayloadReader implements AutoCloseable {
       case FLOAT -> readFloat();
       case DOUBLE -> readDouble();
       case BYTES -> skipBytes(type, readLength());
-      case FIXED -> takeBinary(type, type.fixedSize);
+      case FIXED -> skipBinary(type, type.fixedSize);
       case STRING -> takeString(readLength());
       case ENUM -> readSymbol(type);
       case RECORD -> skipRecord(type, deeper(depth));
@@ -121,7 +121,7 @@ final class PayloadReader implements AutoCloseable {
     if (type.decimal != null) {
       Decimal.requireNotEmpty(length);
     }
-    takeBinary(type, length);
+    skipBinary(type, length);
   }
 
   private void skipRecord(AvroType type, int depth) throws IOException {
@@ -255,11 +255,19 @@ final class PayloadReader implements AutoCloseable {
     return from;
   }
 
-  /** Validates and skips the content of a bytes or fixed value, and returns its start. */
-  int takeBinary(AvroType type, int length) {
+  /** Validates and skips the content of a bytes or fixed value. */
+  private void skipBinary(AvroType type, int length) {
     int from = input.take(length);
     if (type.decimal != null) {
       type.decimal.check(input.bytes, from, length, budget);
+    }
+  }
+
+  /** Skips the content of a bytes or fixed value, and returns its start. A decimal may exceed its precision. */
+  int takeStoredBinary(AvroType type, int length) {
+    int from = input.take(length);
+    if (type.decimal != null) {
+      type.decimal.checkConvertible(input.bytes, from, length, budget);
     }
     return from;
   }

@@ -4,10 +4,13 @@ import com.fasterxml.jackson.core.io.NumberInput;
 import io.ottla.broker.registry.format.InvalidPayloadException;
 import io.ottla.broker.registry.format.PayloadBudget;
 import io.ottla.broker.registry.format.SchemaText;
+import io.ottla.broker.registry.format.TimestampText;
+import io.ottla.formats.json.JsonLimits;
 import java.io.IOException;
 import java.math.BigDecimal;
 import java.util.Arrays;
 import java.util.Base64;
+import java.util.regex.Pattern;
 import org.apache.avro.Schema;
 import org.apache.avro.io.Encoder;
 import org.jspecify.annotations.Nullable;
@@ -16,6 +19,7 @@ import org.jspecify.annotations.Nullable;
 final class ScalarEncoder {
   private static final int MAX_SAFE_DIGITS = 18;
   private static final int TIME_STEPS = 10;
+  private static final Pattern JSON_NUMBER = Pattern.compile("-?(0|[1-9]\\d*+)(\\.\\d++)?([eE][+-]?\\d++)?");
 
   private final JsonTape json;
   private final boolean plain;
@@ -27,16 +31,21 @@ final class ScalarEncoder {
     this.budget = budget;
   }
 
-  void write(AvroType type, int token, Encoder out) throws IOException {
+  /** @param lenient whether a string may spell a number or a Boolean, and a timestamp need not be ISO-8601 */
+  void write(AvroType type, int token, boolean lenient, Encoder out) throws IOException {
     switch (type.kind) {
       case NULL -> require(type, token, JsonTape.NULL);
       case BOOLEAN -> {
-        require(type, token, JsonTape.BOOLEAN);
-        out.writeBoolean(json.bytes[json.from(token)] == 't');
+        if (lenient && spells(token, JsonTape.BOOLEAN)) {
+          out.writeBoolean(json.text(token).equals("true"));
+        } else {
+          require(type, token, JsonTape.BOOLEAN);
+          out.writeBoolean(json.bytes[json.from(token)] == 't');
+        }
       }
-      case INT, LONG -> out.writeLong(integer(type, token));
-      case FLOAT -> out.writeFloat((float) floatingPoint(type, token));
-      case DOUBLE -> out.writeDouble(floatingPoint(type, token));
+      case INT, LONG -> out.writeLong(integer(type, token, lenient));
+      case FLOAT -> out.writeFloat((float) floatingPoint(type, token, lenient));
+      case DOUBLE -> out.writeDouble(floatingPoint(type, token, lenient));
       case STRING -> {
         require(type, token, JsonTape.STRING);
         writeString(token, out);
@@ -54,6 +63,42 @@ final class ScalarEncoder {
     }
   }
 
+  /** Returns the kind of the JSON number or Boolean that a string contains, and otherwise the token's own kind. */
+  int spelledKind(int token) {
+    if (json.kind(token) != JsonTape.STRING || json.length(token) > JsonLimits.MAX_NUMBER_LENGTH) {
+      return json.kind(token);
+    }
+    String text = json.text(token);
+    if (text.equals("true") || text.equals("false")) {
+      return JsonTape.BOOLEAN;
+    }
+    return JSON_NUMBER.matcher(text).matches() ? JsonTape.NUMBER : JsonTape.STRING;
+  }
+
+  private boolean spells(int token, int kind) {
+    return json.kind(token) == JsonTape.STRING && spelledKind(token) == kind;
+  }
+
+  /** Rejects a number for a decimal that is treated as bytes, because digits are also valid base64. */
+  void rejectNumberAsBase64(AvroType type, int token) {
+    if (plain && type.ignoredDecimal && json.kind(token) == JsonTape.STRING
+        && Decimal.looksLikeNumber(json.text(token))) {
+      throw invalid(JsonText.excerpt(json.text(token)) + " would be read as base64, because the schema's decimal is "
+          + "treated as plain bytes; correct its logicalType, precision and scale, or send the record in binary");
+    }
+  }
+
+  /** Returns whether a number that fits a float or a double is stored in it without rounding. */
+  boolean isExact(AvroType type, int token) {
+    double stored = floatingPoint(type, token, true);
+    String text = json.text(token);
+    if (stored == 0) { // the exponent may be too large for a BigDecimal
+      return text.chars().takeWhile(c -> c != 'e' && c != 'E').noneMatch(c -> c >= '1' && c <= '9');
+    }
+    budget.spend(Math.abs(Math.getExponent(stored)) / 16);
+    return Decimal.exact(text, budget).compareTo(new BigDecimal(stored)) == 0;
+  }
+
   void writeString(int token, Encoder out) throws IOException {
     if (json.isSimple(token)) {
       out.writeBytes(json.bytes, json.from(token), json.length(token));
@@ -66,11 +111,13 @@ final class ScalarEncoder {
     out.writeBytes(bytes);
   }
 
-  private long integer(AvroType type, int token) {
+  private long integer(AvroType type, int token, boolean lenient) {
     long value;
     if (plain && type.time != null && json.kind(token) == JsonTape.STRING) {
       budget.spend(TIME_STEPS);
-      value = type.time.parse(json.text(token));
+      value = type.time.parse(lenient ? TimestampText.toIso(json.text(token)) : json.text(token));
+    } else if (lenient && spells(token, JsonTape.NUMBER)) {
+      value = exactLong(type, token);
     } else {
       require(type, token, JsonTape.NUMBER);
       value = json.isSimple(token) && json.length(token) <= MAX_SAFE_DIGITS ? digits(token) : exactLong(type, token);
@@ -103,10 +150,10 @@ final class ScalarEncoder {
     return value.longValue();
   }
 
-  private double floatingPoint(AvroType type, int token) {
+  private double floatingPoint(AvroType type, int token, boolean lenient) {
     require(type, token, JsonTape.NUMBER | JsonTape.STRING);
     String text = json.text(token);
-    if (json.kind(token) == JsonTape.STRING) {
+    if (json.kind(token) == JsonTape.STRING && !(lenient && spells(token, JsonTape.NUMBER))) {
       Double value = nonFinite(text);
       if (value == null) {
         throw json.mismatch(token, type.describe());

@@ -6,6 +6,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.stream.Collectors;
+import org.apache.avro.JsonProperties;
 import org.apache.avro.LogicalType;
 import org.apache.avro.LogicalTypes;
 import org.apache.avro.Schema;
@@ -21,6 +22,7 @@ final class TypeGraph {
   private final Map<String, AvroType> named = new HashMap<>();
   private final Map<Schema.Type, AvroType> primitives = new HashMap<>();
   private final Defaults defaults = new Defaults();
+  private final DecimalWarnings warnings = new DecimalWarnings();
   private final boolean strict;
   private final Set<String> referenced;
   private final AvroType root;
@@ -30,8 +32,12 @@ final class TypeGraph {
   TypeGraph(Schema schema, boolean strict, Set<String> referenced) {
     this.strict = strict;
     this.referenced = referenced;
-    root = convert(schema);
-    bytes += defaults.encodeAll();
+    root = convert(schema, false);
+    if (hasIgnoredDecimal(root)) {
+      warnings.ignoredDecimal("the schema");
+    }
+    bytes += defaults.encodeAll(warnings, referenced);
+    warnings.toList().forEach(this::count);
   }
 
   AvroType root() {
@@ -42,7 +48,37 @@ final class TypeGraph {
     return bytes;
   }
 
-  private AvroType convert(Schema schema) {
+  List<String> warnings() {
+    return warnings.toList();
+  }
+
+  /** @param inDecimalField whether the enclosing field has a decimal's logical type, which has no effect there */
+  private AvroType convert(Schema schema, boolean inDecimalField) {
+    AvroType type = sharedType(schema, inDecimalField);
+    if (!type.isBinary() || type.decimal != null || !(inDecimalField || declaresDecimal(schema))) {
+      return type;
+    }
+    // Other fields can use the same type as ordinary bytes.
+    AvroType own = new AvroType(type.kind, type.name);
+    own.aliases = type.aliases;
+    own.fixedSize = type.fixedSize;
+    own.jsonKinds = type.jsonKinds;
+    own.ignoredDecimal = true;
+    bytes += TYPE_BYTES;
+    return own;
+  }
+
+  private static boolean declaresDecimal(JsonProperties typeOrField) {
+    String name = typeOrField.getProp(LogicalType.LOGICAL_TYPE_PROP);
+    return "decimal".equalsIgnoreCase(name) || "big-decimal".equals(name);
+  }
+
+  /** Searches unions, arrays and maps, but not the fields of records. */
+  private static boolean hasIgnoredDecimal(AvroType type) {
+    return type.ignoredDecimal || Arrays.stream(type.children).anyMatch(TypeGraph::hasIgnoredDecimal);
+  }
+
+  private AvroType sharedType(Schema schema, boolean inDecimalField) {
     Schema.Type kind = schema.getType();
     String name = kind == Schema.Type.UNION ? "union" : schema.getFullName();
     AvroType type = new AvroType(kind, name);
@@ -74,10 +110,10 @@ final class TypeGraph {
         type.indexes = index(type.symbols);
         type.defaultSymbol = schema.getEnumDefault();
       }
-      case ARRAY -> type.children = new AvroType[] {convert(schema.getElementType())};
-      case MAP -> type.children = new AvroType[] {convert(schema.getValueType())};
+      case ARRAY -> type.children = new AvroType[] {convert(schema.getElementType(), inDecimalField)};
+      case MAP -> type.children = new AvroType[] {convert(schema.getValueType(), inDecimalField)};
       case RECORD -> addFields(schema, type);
-      case UNION -> addBranches(schema, type);
+      case UNION -> addBranches(schema, type, inDecimalField);
       default -> {
       }
     }
@@ -102,7 +138,11 @@ final class TypeGraph {
     record.indexes = index(schema.getFields().stream().map(Schema.Field::name).toList());
     record.fields = new AvroType.Field[schema.getFields().size()];
     for (Schema.Field source : schema.getFields()) {
-      AvroType.Field field = new AvroType.Field(source.name(), List.copyOf(source.aliases()), convert(source.schema()));
+      AvroType.Field field = new AvroType.Field(source.name(), List.copyOf(source.aliases()),
+          convert(source.schema(), declaresDecimal(source)));
+      if (hasIgnoredDecimal(field.type) && !referenced.contains(record.name)) {
+        warnings.ignoredDecimal(DecimalWarnings.describe(record, field.name));
+      }
       field.aliases.forEach(this::count);
       bytes += FIELD_BYTES + field.quotedName.length;
       record.fields[source.pos()] = field;
@@ -112,14 +152,18 @@ final class TypeGraph {
     }
   }
 
-  private void addBranches(Schema schema, AvroType union) {
+  private void addBranches(Schema schema, AvroType union, boolean inDecimalField) {
     union.children = new AvroType[schema.getTypes().size()];
     for (int i = 0; i < union.children.length; i++) {
-      AvroType branch = convert(schema.getTypes().get(i));
+      AvroType branch = convert(schema.getTypes().get(i), inDecimalField);
       union.children[i] = branch;
       union.contestedKinds |= union.jsonKinds & branch.jsonKinds;
       union.jsonKinds |= branch.jsonKinds;
+      union.takesStrings |= (branch.jsonKinds & JsonTape.STRING) != 0 && !branch.isFloatingPoint();
     }
+    union.emptyIsNull = (union.jsonKinds & JsonTape.NULL) != 0
+        && (union.jsonKinds & (JsonTape.NUMBER | JsonTape.BOOLEAN)) != 0
+        && Arrays.stream(union.children).noneMatch(branch -> branch.jsonKinds == JsonTape.STRING);
     if (!union.isOptional()) {
       // A bare object can look like the object that selects a branch.
       union.contestedKinds |= union.jsonKinds & JsonTape.OBJECT;

@@ -68,6 +68,10 @@ class AvroCodecTest {
       INSTANT | '1970-01-01T00:59:59.999+01:00' | 01 | '1969-12-31T23:59:59.999Z'
       ['int','long'] | {'long':1} | 0202 |
       ['int','long'] | 4294967296 | 028080808020 |
+      ['double','string'] | '1' | 020231 |
+      ['null','long','string'] | '' | 0400 |
+      [ORDER,{'type':'map','values':'string'}] | {'id':'1'} | 0202046964023100 |
+      [INSTANT,'string'] | '2024-03-01 10:00Z' | 0222323032342d30332d30312031303a30305a |
       ['string','double'] | 'a' | 000261 |
       [ORDER,REFUND] | {'id':1,'amount':2} | 020204 |
       [ORDER,REFUND] | {'id':1} | 000200 | {'id':1,'note':null}
@@ -94,10 +98,19 @@ class AvroCodecTest {
       ORDER | {'id':1,} | `` | not JSON
       ORDER | {'id':01} | `` | not JSON
       ORDER | `` | `` | not JSON
-      [ORDER,REFUND] | {'id':1,'amount':'2'} | /amount | expected int
+      [ORDER,REFUND] | {'id':1,'amount':'x'} | /amount | expected int
       {'type':'array','items':COUNTS} | [{},{'a':2147483648}] | /1/a | outside the range of int
       'long' | 9223372036854775808 | `` | outside the range
       'long' | 1e999999999 | `` | outside the range
+      'long' | '1.5' | `` | fraction
+      'long' | '007' | `` | found a string
+      'long' | '' | `` | found a string
+      'int' | '2147483648' | `` | outside the range
+      'double' | '1,5' | `` | found a string
+      'boolean' | '1' | `` | found a string
+      ['double','bytes'] | '12345' | `` | base64
+      DATE | '20240301' | `` | such as
+      INSTANT | '2024-03-01 10:00:00' | `` | such as
       'long' | 1.5 | `` | fraction
       'float' | 1e39 | `` | outside the range
       'string' | '\\ud800' | `` | surrogate
@@ -108,7 +121,7 @@ class AvroCodecTest {
       PRICE | 1e999999999 | `` | more than 5 digits
       INSTANT | '2026-01-01T00:00:00.0001Z' | `` | too precise
       INSTANT | '2026-01-01T00:00:00' | `` | such as
-      ['int','long'] | 1 | `` | select one
+      [ORDER,COUNTS] | {'id':1} | `` | select one
       """)
   void anInvalidValueIsRejectedWithItsLocation(String type, String input, String pointer, String message) {
     InvalidPayloadException failure = catchThrowableOfType(InvalidPayloadException.class,
@@ -139,8 +152,6 @@ class AvroCodecTest {
       'boolean' | 02 | not a boolean
       'int' | 8080808010 | does not fit in an int
       'long' | ffffffffffffffffff02 | does not fit in a long
-      PRICE | 0186a0 | more than 5 digits
-      WIDE | 7fffffffffffffffffffffffffffffff | more than 38 digits
       COUNTS | 010202610200 | declared size
       NULLS | 80dac40900 | work limit
       NULLS | ffffffffffffffffff0100 | block of
@@ -150,6 +161,69 @@ class AvroCodecTest {
     assertThatThrownBy(() -> Avro.validate(schema(type), payload)).isInstanceOf(InvalidPayloadException.class)
         .hasMessageContaining(message);
     assertThatThrownBy(() -> Avro.decode(schema(type), JsonMapping.PLAIN, payload)).hasMessageContaining(message);
+  }
+
+  @ParameterizedTest
+  @CsvSource(delimiter = '|', textBlock = """
+      PRICE | 01e240 | more than 5 digits | 1234.56
+      PRICE | 0186a0 | more than 5 digits | 1000.00
+      WIDE | 7fffffffffffffffffffffffffffffff | more than 38 digits | 170141183460469231731687303715884105727
+      """)
+  void aDecimalAboveItsPrecisionIsRejectedButStillDecoded(String type, String hex, String message, String number) {
+    byte[] payload = HexFormat.of().parseHex(hex);
+    assertThatThrownBy(() -> Avro.validate(schema(type), payload)).hasMessageContaining(message);
+    assertThat(Avro.decode(schema(type), JsonMapping.PLAIN, payload)).isEqualTo('"' + number + '"');
+  }
+
+  @Test
+  void aDecimalWithMoreThan1000DigitsIsNotDecoded() {
+    byte[] payload = new byte[500];
+    payload[0] = 1;
+    assertThatThrownBy(() -> Avro.decode(schema("PRICE"), JsonMapping.PLAIN, payload))
+        .hasMessageContaining("more than 1000 digits");
+  }
+
+  /** A row has the schema, an input that the strict mapping rejects, and the strict form of the same value. */
+  @ParameterizedTest
+  @CsvSource(delimiter = '|', quoteCharacter = '`', textBlock = """
+      ['null','boolean','int','string','bytes'] | 'orders' | {'string':'orders'}
+      ['null','int','bytes','string'] | '' | {'string':''}
+      ['bytes',{'type':'enum','name':'E','symbols':['PAID']}] | 'PAID' | {'E':'PAID'}
+      [PRICE,'string'] | '007' | {'string':'007'}
+      ['bytes',WIDE] | '1250' | {'W':'1250'}
+      ['null','long','double'] | 20 | {'long':20}
+      ['int','long'] | 1 | {'int':1}
+      ['double','long'] | 20 | {'double':20.0}
+      ['double','long'] | 9007199254740993 | {'long':9007199254740993}
+      ['float','double'] | 0.5 | {'float':0.5}
+      ['float','double'] | 0.1 | {'double':0.1}
+      ['float','double'] | 1e-99999999999 | {'double':0.0}
+      ['double',PRICE] | 0.1 | '0.10'
+      ORDER | {'id':'9007199254740993','note':''} | {'id':9007199254740993,'note':''}
+      'double' | '-1.5e2' | -150.0
+      'boolean' | 'false' | false
+      ['null','boolean','int'] | 'true' | true
+      ['null','int','double'] | '2.5' | 2.5
+      ['double','long'] | '9007199254740993' | {'long':9007199254740993}
+      ['long','null'] | '' | null
+      ['null','boolean'] | '' | null
+      ['null',PRICE] | '' | null
+      ['null',INSTANT] | '' | null
+      [ORDER,REFUND] | {'id':'1','amount':'2'} | {'id':1,'amount':2}
+      ['null',COUNTS] | {'map':{'a':'1'}} | {'a':1}
+      INSTANT | '2024-03-01T10:00:00.123+0000' | '2024-03-01T10:00:00.123Z'
+      INSTANT | '2024-03-01 10:00:00+00:00' | '2024-03-01T10:00:00Z'
+      INSTANT | '2024-03-01 10:00:00 -0130' | '2024-03-01T11:30:00Z'
+      INSTANT | '2024-03-01 10:00:00+01' | '2024-03-01T09:00:00Z'
+      [DATE,INSTANT] | '2024-03-01 10:00:00 UTC' | '2024-03-01T10:00:00Z'
+      {'type':'long','logicalType':'local-timestamp-millis'} | '2024-03-01 10:00:00' | '2024-03-01T10:00:00'
+      """)
+  void thePlainMappingAcceptsOtherFormsOfAValue(String type, String input, String output) {
+    ParsedSchema schema = schema(type);
+    assertThat(Avro.decode(schema, JsonMapping.PLAIN, Avro.encode(schema, JsonMapping.PLAIN, Avro.json(input))))
+        .isEqualTo(Avro.json(output));
+    assertThatThrownBy(() -> Avro.encode(schema, JsonMapping.STRICT, Avro.json(input)))
+        .isInstanceOf(InvalidPayloadException.class);
   }
 
   /** These cases are the reason for the checks around the library's decoder. */

@@ -112,7 +112,7 @@ class AvroPropertyTest {
             assertThat(Avro.decode(schema, JsonMapping.PLAIN, Avro.encode(schema, JsonMapping.PLAIN, json)))
                 .isEqualTo(json);
           }
-        } else if (!rejection.contains("the decimal has no bytes")) {
+        } else if (!rejection.contains("the decimal has")) { // an empty or too large decimal is still decoded
           assertThat(succeeds(() -> Avro.decode(schema, JsonMapping.PLAIN, payload))).isFalse();
         }
         byte[] validJson = Avro.decode(schema, JsonMapping.PLAIN, valid).getBytes(UTF_8);
