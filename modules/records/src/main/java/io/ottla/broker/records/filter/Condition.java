@@ -1,6 +1,7 @@
 package io.ottla.broker.records.filter;
 
 import java.nio.charset.StandardCharsets;
+import java.util.BitSet;
 import java.util.List;
 import java.util.OptionalInt;
 import org.jspecify.annotations.Nullable;
@@ -16,6 +17,7 @@ final class Condition {
   /** The content of a string literal, or any other literal as it was written. */
   private final Bytes text;
   private final @Nullable Decimal number;
+  private final @Nullable Time time;
   private final Substring substring;
 
   /**
@@ -29,6 +31,7 @@ final class Condition {
     this.ignoresCase = ignoresCase;
     this.text = comparable(text);
     this.number = !isString && isNumber(text) ? Decimal.of(text) : null;
+    this.time = isString ? Time.of(text) : null;
     this.substring = new Substring(this.text);
   }
 
@@ -56,10 +59,11 @@ final class Condition {
     if (path.isEmpty()) {
       return operator == Operator.CONTAINS ? contains(stored) : test(stored, JsonText.root(stored));
     }
-    Bytes value = JsonText.find(stored, path);
-    if (value == null) {
-      return false;
-    }
+    Bytes value = JsonText.find(stored, path, null);
+    return value != null && testNested(value);
+  }
+
+  private boolean testNested(Bytes value) {
     if (operator == Operator.CONTAINS) {
       return value.at(0) == '"' ? substring.occursIn(comparable(JsonText.content(value))) : contains(value);
     }
@@ -67,21 +71,39 @@ final class Condition {
   }
 
   /**
-   * Tests decoded JSON. Decimals and Protobuf's 64-bit integers are strings in it, so a number in the filter is also
-   * compared with a string that holds a number.
+   * Tests decoded JSON. Decimals, times and Protobuf's 64-bit integers are strings in it, so a number or a time in the
+   * filter is compared by value with a string that holds one.
+   *
+   * @param namedBranches the index of each object that only names the branch of a union, or null
    */
-  boolean testDecoded(Bytes json) {
-    if (number == null || operator == Operator.CONTAINS) {
-      return test(json);
+  boolean testDecoded(Bytes json, @Nullable BitSet namedBranches) {
+    Bytes value = path.isEmpty() ? json : JsonText.find(json, path, namedBranches);
+    if (value == null) {
+      return false;
     }
-    Bytes value = path.isEmpty() ? json : JsonText.find(json, path);
-    if (value != null && value.at(0) == '"' && value.length() > 2) {
-      Bytes content = JsonText.root(JsonText.content(value));
-      if (content != null && isNumber(content)) {
-        return test(null, content);
+    boolean isWholeText = path.isEmpty() && isString && json.compare(text) == 0;
+    if (operator != Operator.CONTAINS && !isWholeText) {
+      value = JsonText.withoutBranchName(value, namedBranches);
+      OptionalInt order = compareContent(value);
+      if (order.isPresent()) {
+        return holds(order, order.getAsInt() == 0);
       }
     }
-    return test(json);
+    return path.isEmpty() ? test(value) : testNested(value);
+  }
+
+  /** Returns the order of a string relative to the literal if both hold numbers, or times of the same kind. */
+  private OptionalInt compareContent(Bytes value) {
+    if (value.length() <= 2 || value.at(0) != '"') {
+      return OptionalInt.empty();
+    }
+    if (time != null) {
+      Time other = Time.of(JsonText.content(value));
+      if (other != null && other.kind() == time.kind()) {
+        return OptionalInt.of(other.position().compareTo(time.position()));
+      }
+    }
+    return number == null ? OptionalInt.empty() : compare(null, JsonText.root(JsonText.content(value)));
   }
 
   /**
@@ -101,6 +123,10 @@ final class Condition {
     OptionalInt order = compare(raw, json);
     boolean equal = (order.isPresent() && order.getAsInt() == 0)
         || (isString && raw != null && comparable(raw).compare(text) == 0);
+    return holds(order, equal);
+  }
+
+  private boolean holds(OptionalInt order, boolean equal) {
     return switch (operator) {
       case EQUAL -> equal;
       case NOT_EQUAL -> !equal;

@@ -3,6 +3,7 @@ package io.ottla.broker.records.filter;
 import io.ottla.formats.json.JsonSyntax;
 import java.io.ByteArrayOutputStream;
 import java.nio.charset.StandardCharsets;
+import java.util.BitSet;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
@@ -28,17 +29,42 @@ final class JsonText {
     return new Bytes(json, skipBlanks(json, stored.from(), to), to);
   }
 
-  /** Returns the value at a path, or null if there is none. Of duplicate names, the last one counts. */
-  static @Nullable Bytes find(Bytes stored, List<Step> path) {
+  /**
+   * Returns the value at a path, or null if there is none. Of duplicate names, the last one counts.
+   *
+   * @param namedBranches the index of each object that names the branch of a union, or null. A path may omit that name.
+   */
+  static @Nullable Bytes find(Bytes stored, List<Step> path, @Nullable BitSet namedBranches) {
     Bytes value = root(stored);
     for (int i = 0; i < path.size() && value != null; i++) {
-      value = switch (value.at(0)) {
-        case '{' -> member(value, path.get(i).name());
-        case '[' -> element(value, path.get(i).index());
-        default -> null;
-      };
+      Bytes child = child(value, path.get(i));
+      if (child == null && namesBranch(value, namedBranches)) {
+        child = child(withoutBranchName(value, namedBranches), path.get(i));
+      }
+      value = child;
     }
     return value == null ? null : root(value);
+  }
+
+  private static @Nullable Bytes child(Bytes value, Step step) {
+    return switch (value.at(0)) {
+      case '{' -> member(value, step.name());
+      case '[' -> element(value, step.index());
+      default -> null;
+    };
+  }
+
+  private static boolean namesBranch(Bytes value, @Nullable BitSet namedBranches) {
+    return namedBranches != null && namedBranches.get(value.from());
+  }
+
+  /** Returns the value inside an object that names the branch of a union, and any other value unchanged. */
+  static Bytes withoutBranchName(Bytes value, @Nullable BitSet namedBranches) {
+    if (!namesBranch(value, namedBranches)) {
+      return value;
+    }
+    int nameEnd = endOfString(value.array(), value.from() + 1, value.to());
+    return new Bytes(value.array(), skipSeparator(value.array(), nameEnd, value.to()), value.to() - 1);
   }
 
   /**
