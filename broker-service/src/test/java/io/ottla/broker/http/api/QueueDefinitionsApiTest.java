@@ -69,6 +69,24 @@ class QueueDefinitionsApiTest {
   }
 
   @Test
+  void onlyANewOrChangedFilterGetsWarnings() throws Exception {
+    cluster.change(List.of(new MetadataRecord.FeatureLevel(MetadataLevel.FEATURE, MetadataLevel.RELEASE_0_3)));
+    for (String path : List.of("/queues/jobs", "/subscriptions/hook")) {
+      assertThat(filterWarnings(path, "value.urgent")).singleElement().asString().contains("'value.urgent'");
+      assertThat(filterWarnings(path, "value.urgent")).isEmpty();
+      assertThat(filterWarnings(path, "header.Event-Type = 1")).singleElement().asString().contains("'event-type'");
+      assertThat(filterWarnings(path, "value.urgent = true")).isEmpty();
+    }
+  }
+
+  private static List<String> filterWarnings(String path, String filter) throws Exception {
+    String body = (path.startsWith("/queues") ? "{'topic':'work'" : HOOK) + ",'filter':'" + filter + "'}";
+    HttpResponse<String> response = send("PUT", path, body);
+    assertThat(response.statusCode()).isIn(200, 201);
+    return response.headers().allValues("Warning").stream().filter(text -> text.contains("The filter")).toList();
+  }
+
+  @Test
   void aQueueThatIsCreatedAgainStartsOver() throws Exception {
     append(cluster, 1);
     send("PUT", "/queues/jobs", "{'topic':'work'}");

@@ -40,6 +40,7 @@ final class FilterParser {
 
   private final String text;
   private final boolean plain;
+  private final FilterMistakes mistakes = new FilterMistakes();
   private int at;
   private int terms;
   /** In the plain form, the position of the first parenthesis that would start a group in the other form, or -1. */
@@ -61,20 +62,25 @@ final class FilterParser {
       root = parser.plainFilter();
     } catch (OttlaException notPlain) {
       try {
-        return new RecordFilter(text, new FilterParser(text, false).booleanFilter(), null);
+        FilterParser second = new FilterParser(text, false);
+        return second.filter(second.booleanFilter(), null);
       } catch (OttlaException e) {
         throw position(notPlain) > position(e) ? notPlain : e; // the form that got further is the intended one
       }
     }
     if (parser.ambiguousAt < 0) {
-      return new RecordFilter(text, root, null);
+      return parser.filter(root, null);
     }
     if (strict) {
       throw error(parser.ambiguousAt, "the parenthesis can start a group or be text. To group terms, put a space after "
           + "it, as in ( a and b ) or not ( a ). To search for it, put the text in double quotes");
     }
-    return new RecordFilter(text, root, "The filter searches for its parentheses as text, because it consists only of "
+    return parser.filter(root, "The filter searches for its parentheses as text, because it consists only of "
         + "terms joined by 'and'. To group terms, put a space after each opening parenthesis.");
+  }
+
+  private RecordFilter filter(Expression root, @Nullable String warning) {
+    return new RecordFilter(text, root, warning, mistakes.warnings());
   }
 
   private Expression plainFilter() {
@@ -172,6 +178,9 @@ final class FilterParser {
     }
     skipSpaces();
     if (operator() == null) {
+      if (!quoted) {
+        mistakes.unquotedWord(bare.toString());
+      }
       return new RecordFilter.OnValue(new Condition(List.of(), Operator.CONTAINS, bare, true, false));
     }
     if (!isField) {
@@ -191,7 +200,9 @@ final class FilterParser {
           throw error(at, "expected header.<name>");
         }
         at++;
-        yield new RecordFilter.OnHeader(name("").toString(), condition(List.of()));
+        String name = name("").toString();
+        mistakes.headerName(name);
+        yield new RecordFilter.OnHeader(name, condition(List.of()));
       }
     };
   }

@@ -15,6 +15,7 @@ public final class RecordFilter {
   private final String text;
   private final Expression root;
   private final @Nullable String warning;
+  private final List<String> likelyMistakes;
 
   /** A node of the syntax tree. */
   sealed interface Expression {}
@@ -34,10 +35,11 @@ public final class RecordFilter {
 
   record Or(List<Expression> operands) implements Expression {}
 
-  RecordFilter(String text, Expression root, @Nullable String warning) {
+  RecordFilter(String text, Expression root, @Nullable String warning, List<String> likelyMistakes) {
     this.text = text;
     this.root = root;
     this.warning = warning;
+    this.likelyMistakes = likelyMistakes;
   }
 
   /**
@@ -74,7 +76,7 @@ public final class RecordFilter {
     Condition contains = new Condition(List.of(), Operator.CONTAINS, utf8(wanted), true, true);
     Expression anywhere = new Or(List.of(new OnHeaders(contains), new OnKey(contains), new OnValue(contains)));
     return new RecordFilter("text=" + wanted.length() + ":" + wanted + ";" + text.strip(),
-        new And(List.of(root, anywhere)), warning);
+        new And(List.of(root, anywhere)), warning, likelyMistakes);
   }
 
   private static Bytes utf8(String text) {
@@ -88,6 +90,11 @@ public final class RecordFilter {
   /** Returns a warning if the filter searches for parentheses that look like grouping, and otherwise null. */
   public @Nullable String warning() {
     return warning;
+  }
+
+  /** Returns warnings about unquoted words and header names with capitals, for a reader that discards records. */
+  public List<String> likelyMistakes() {
+    return likelyMistakes;
   }
 
   /** Returns whether the record at this index matches. No content of a record makes this method fail. */

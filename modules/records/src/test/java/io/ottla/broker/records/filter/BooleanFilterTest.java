@@ -49,7 +49,8 @@ class BooleanFilterTest {
       String text = join(random, tokens, 6);
       List<RecordFilter> released;
       try {
-        released = new ReleasedFilterParser(text).terms().stream().map(term -> new RecordFilter("", term, null))
+        released = new ReleasedFilterParser(text).terms().stream()
+            .map(term -> new RecordFilter("", term, null, List.of()))
             .toList();
       } catch (OttlaException e) {
         continue;
