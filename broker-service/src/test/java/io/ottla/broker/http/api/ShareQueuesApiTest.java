@@ -15,6 +15,7 @@ import io.ottla.common.metadata.ConfigResource;
 import io.ottla.common.metadata.MetadataLevel;
 import io.ottla.common.metadata.MetadataRecord;
 import io.ottla.common.metadata.queue.QueueDefinition;
+import io.ottla.common.record.Record;
 import java.net.http.HttpResponse;
 import java.util.List;
 import java.util.UUID;
@@ -63,13 +64,20 @@ class ShareQueuesApiTest {
   }
 
   @Test
-  void aQueueIncludesTheRecordsThatTheGroupHasWaitedFor() {
+  void aQueueIncludesTheRecordsOfALookBack() {
     append(cluster, 3);
     long ageMs = join("g", "work").createdMs() - FakeCluster.ARRIVAL;
 
     assertThat(shares.ensure("waited", id("work"), Math.max(0, ageMs) + 3_600_000).startOffset(0)).isZero();
-    assertThat(shares.ensure("slow", id("work"), 0, () -> Math.max(0, ageMs) + 3_600_000).startOffset(0)).isZero();
-    assertThat(shares.ensure("prompt", id("work"), 0, () -> 50).start()).isEqualTo("latest");
+  }
+
+  @Test
+  void latestSkipsARecordWhoseTimestampIsAhead() {
+    cluster.log.add(new Record(0, Long.MAX_VALUE / 2, null, null, List.of()));
+    append(cluster, 49);
+
+    assertThat(join("g", "work")).extracting(QueueDefinition::start, queue -> queue.startOffset(0))
+        .containsExactly("latest", 50L);
   }
 
   @Test

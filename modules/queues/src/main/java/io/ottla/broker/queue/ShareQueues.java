@@ -18,14 +18,11 @@ import io.ottla.common.wire.admin.AlterQueueRequest;
 import java.util.List;
 import java.util.OptionalLong;
 import java.util.UUID;
-import java.util.function.LongSupplier;
 
 /** Creates and deletes the queues of share groups, with the permissions of one client. Methods block. */
 public final class ShareQueues {
   /** Limits how much of an owner's share the consumers of one group can use up. */
   private static final int MAX_GRANTED_QUEUES = 100;
-  /** The age of a request up to which the end of a topic counts as the position at the request's arrival. */
-  private static final long PROMPT_MS = 100;
 
   private final QueueAdmin admin;
   private final AuthorizedAdmin cluster;
@@ -37,20 +34,14 @@ public final class ShareQueues {
     this.shared = shared;
   }
 
-  /** Like {@link #ensure(String, UUID, long, LongSupplier)}, for a request whose time of arrival does not matter. */
-  public QueueDefinition ensure(String group, UUID topicId, long waitedMs) {
-    return ensure(group, topicId, waitedMs, () -> 0);
-  }
-
   /**
    * Returns a group's queue for a topic, and creates it with the group's settings if there is none. An existing queue
    * is never changed. Requires READ on the group and the topic.
    *
-   * @param waitedMs how long the group had been waiting for the topic's records, which a new queue must not skip, when
-   *     the request arrived, or {@link Long#MAX_VALUE} if the group subscribed before the topic was created
-   * @param elapsedMs returns the time since the request arrived
+   * @param lookBackMs the age of the records that a new queue must not skip because the topic may be newer than the
+   *     subscription, or {@link Long#MAX_VALUE} if it certainly is
    */
-  public QueueDefinition ensure(String group, UUID topicId, long waitedMs, LongSupplier elapsedMs) {
+  public QueueDefinition ensure(String group, UUID topicId, long lookBackMs) {
     GroupConfigs.idProblem(group).ifPresent(problem -> {
       throw ErrorCode.INVALID_REQUEST.exception(problem);
     });
@@ -64,15 +55,15 @@ public final class ShareQueues {
       MetadataImage image = cluster.image();
       QueueNames.requireNoSubscription(image, group);
       QueueDefinition queue = image.queues().get(group, topicId);
-      return queue == null ? create(image, group, cluster.topic(topicId), waitedMs, elapsedMs.getAsLong()) : queue;
+      return queue == null ? create(image, group, cluster.topic(topicId), lookBackMs) : queue;
     });
   }
 
-  private QueueDefinition create(MetadataImage image, String group, TopicImage topic, long waitedMs, long elapsedMs) {
+  private QueueDefinition create(MetadataImage image, String group, TopicImage topic, long lookBackMs) {
     QueueNames.requireUserTopic(image, topic);
     ShareGroupConfigs configs = ShareGroupConfigs.of(image.configs(ConfigResource.group(group)));
     QueueSettings settings = configs.newQueue(topic.name());
-    QueueStart start = start(configs, waitedMs, elapsedMs);
+    QueueStart start = start(configs, lookBackMs);
     if (!start.equals(QueueStart.EARLIEST) && !topic.partitions().stream().allMatch(PartitionState::hasLeader)) {
       // Waiting for the leader would delay the heartbeat, and with it the member's other topics.
       throw ErrorCode.LEADER_NOT_AVAILABLE
@@ -93,16 +84,16 @@ public final class ShareQueues {
     return !cluster.allows(AclOperation.WRITE, topic.name()) && image.queues().named(group).size() < MAX_GRANTED_QUEUES;
   }
 
-  private QueueStart start(ShareGroupConfigs configs, long waitedMs, long elapsedMs) {
-    if (waitedMs == Long.MAX_VALUE
+  private QueueStart start(ShareGroupConfigs configs, long lookBackMs) {
+    if (lookBackMs == Long.MAX_VALUE
         || configs.value(ShareGroupConfigs.OFFSET_RESET).equals(ShareGroupConfigs.EARLIEST)) {
       return QueueStart.EARLIEST;
     }
     OptionalLong ageMs = configs.startAgeMs();
-    if (ageMs.isEmpty() && waitedMs == 0 && elapsedMs <= PROMPT_MS) {
+    if (ageMs.isEmpty() && lookBackMs == 0) {
       return QueueStart.LATEST;
     }
-    long subscribedMs = Math.max(0, shared.wallClock().getAsLong() - elapsedMs - waitedMs);
+    long subscribedMs = Math.max(0, shared.wallClock().getAsLong() - lookBackMs);
     return new QueueStart.AtTime(Math.max(0, subscribedMs - ageMs.orElse(0)));
   }
 

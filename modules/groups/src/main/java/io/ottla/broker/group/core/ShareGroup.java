@@ -3,7 +3,6 @@ package io.ottla.broker.group.core;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.OptionalLong;
 import java.util.SortedMap;
 import java.util.SortedSet;
 import java.util.TreeMap;
@@ -35,8 +34,8 @@ final class ShareGroup {
     int confirmedEpoch;
     int epoch;
     long lastSeenMs;
-    /** Since when the member has been waiting for a topic without a queue, which can precede its join. */
-    OptionalLong waitingSinceMs = OptionalLong.empty();
+    /** Whether the member has joined again, and still has topics without a queue. */
+    boolean rejoined;
 
     ShareMember(String id, MemberClient client, @Nullable String user, SortedSet<String> topics) {
       this.client = client;

@@ -124,14 +124,13 @@ public final class ShareGroups {
       }
       ShareMember member = beat.epoch() == JOIN ? join(beat, user, now) : renew(beat, user);
       if (beat.epoch() == JOIN && rejoining.take(beat.group(), beat.member())) {
-        member.waitingSinceMs = OptionalLong.of(now.monotonicMs() - FAILOVER_MS);
+        member.rejoined = true;
       }
       member.lastSeenMs = now.monotonicMs();
       List<Topic> missing = withoutQueue(beat.group(), member.topics);
-      member.waitingSinceMs = missing.isEmpty() ? OptionalLong.empty()
-          : OptionalLong.of(member.waitingSinceMs.orElse(now.monotonicMs()));
+      member.rejoined &= !missing.isEmpty();
       return missing.stream()
-          .map(topic -> new MissingQueue(topic.name(), topic.id(), waitedMs(groupOf(beat), topic, now))).toList();
+          .map(topic -> new MissingQueue(topic.name(), topic.id(), lookBackMs(groupOf(beat), topic))).toList();
     });
   }
 
@@ -140,11 +139,10 @@ public final class ShareGroups {
         .filter(topic -> !context.topics().hasQueue(group, topic.id())).toList();
   }
 
-  /** See {@link MissingQueue#waitedMs}. */
-  private static long waitedMs(ShareGroup group, Topic topic, Now now) {
+  /** See {@link MissingQueue#lookBackMs}. */
+  private static long lookBackMs(ShareGroup group, Topic topic) {
     return group.members.values().stream().filter(one -> one.topics.contains(topic.name()))
-        .mapToLong(one -> one.subscribedBefore(topic) ? Long.MAX_VALUE
-            : now.monotonicMs() - one.waitingSinceMs.orElse(now.monotonicMs()))
+        .mapToLong(one -> one.subscribedBefore(topic) ? Long.MAX_VALUE : one.rejoined ? FAILOVER_MS : 0)
         .reduce(0, Math::max);
   }
 
@@ -225,7 +223,7 @@ public final class ShareGroups {
     memory.add(Kind.CONSUMERS, next.user, Math.min(oldBytes, next.bytes));
     subscribed(next).filter(topic -> old == null || !old.subscribedBefore(topic))
         .forEach(topic -> next.firstIds.put(topic.name(), topic.id()));
-    next.waitingSinceMs = old == null ? OptionalLong.empty() : old.waitingSinceMs;
+    next.rejoined = old != null && old.rejoined;
     group.memberBytes += growth;
     group.members.put(id, next);
     group.bumpEpoch();

@@ -24,10 +24,10 @@ public final class ShareMessages {
   /**
    * A subscribed topic without a queue.
    *
-   * @param waitedMs how long the group may have been waiting for the topic's records, or {@link Long#MAX_VALUE} if the
-   *     topic was created after a member had subscribed to its name
+   * @param lookBackMs {@link Long#MAX_VALUE} if the topic was created after a member had subscribed to its name, 0 if
+   *     it was not, and {@link ShareGroups#FAILOVER_MS} if the coordinator cannot know
    */
-  public record MissingQueue(String topic, UUID topicId, long waitedMs) {}
+  public record MissingQueue(String topic, UUID topicId, long lookBackMs) {}
 
   /** @param assignment the topics whose partitions the member consumes, or null if its client knows them */
   public record Reply(int epoch, int intervalMs, @Nullable List<Topics.Topic> assignment) {}

@@ -145,18 +145,18 @@ class ShareGroupsTest extends GroupFixture {
     int epoch = complete(beat("a", 0, "orders", "later")).epoch();
     topics = topics.with("later", 2, 1).with("orders", 3, 1).with("old", 4, 1);
 
-    assertThat(accepted(send(beat("b", 0, "later")))).extracting(MissingQueue::waitedMs)
+    assertThat(accepted(send(beat("b", 0, "later")))).extracting(MissingQueue::lookBackMs)
         .containsExactly(Long.MAX_VALUE);
-    assertThat(accepted(send(beat("a", epoch, "later", "old", "orders")))).extracting(MissingQueue::waitedMs)
+    assertThat(accepted(send(beat("a", epoch, "later", "old", "orders")))).extracting(MissingQueue::lookBackMs)
         .containsExactly(Long.MAX_VALUE, 0L, Long.MAX_VALUE);
   }
 
   @Test
-  void aQueueWhoseCreationWasDeferredStartsAtTheFirstSubscription() {
+  void aQueueWhoseCreationWasDeferredDoesNotLookBack() {
     accepted(send(beat("a", 0, "orders")));
     nowMs += 7_000;
 
-    assertThat(accepted(send(beat("b", 0, "orders")))).extracting(MissingQueue::waitedMs).containsExactly(7_000L);
+    assertThat(accepted(send(beat("b", 0, "orders")))).extracting(MissingQueue::lookBackMs).containsExactly(0L);
   }
 
   @Test
@@ -165,15 +165,15 @@ class ShareGroupsTest extends GroupFixture {
     failOver();
     topics = topics.with("later", 2, 1);
     assertThat(refused(send(beat("a", epoch)))).isEqualTo(ErrorCode.UNKNOWN_MEMBER_ID);
-    assertThat(accepted(send(beat("new", 0, "later")))).extracting(MissingQueue::waitedMs).containsExactly(0L);
+    assertThat(accepted(send(beat("new", 0, "later")))).extracting(MissingQueue::lookBackMs).containsExactly(0L);
 
     Heartbeat join = beat("a", 0, "orders", "later");
     assertThat(accepted(send(join)))
         .containsExactly(new MissingQueue("later", new UUID(0, 2), ShareGroups.FAILOVER_MS));
     epoch = accepted(share().reply(join)).epoch(); // the creation was deferred
     nowMs += 1_000;
-    assertThat(accepted(send(beat("a", epoch)))).extracting(MissingQueue::waitedMs)
-        .containsExactly(ShareGroups.FAILOVER_MS + 1_000);
+    assertThat(accepted(send(beat("a", epoch)))).extracting(MissingQueue::lookBackMs)
+        .containsExactly(ShareGroups.FAILOVER_MS);
   }
 
   @Test

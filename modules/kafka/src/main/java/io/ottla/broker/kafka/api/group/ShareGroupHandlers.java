@@ -56,7 +56,6 @@ final class ShareGroupHandlers {
   }
 
   ShareGroupHeartbeatResponse heartbeat(KafkaCall call, ShareGroupHeartbeatRequest request) {
-    long arrivedMs = clock.millis();
     ShareGroupHeartbeatRequestData data = request.data();
     ShareMessages.Heartbeat beat = new ShareMessages.Heartbeat(data.groupId(), data.memberId(), data.memberEpoch(),
         MembershipHandlers.client(call, null, data.rackId()),
@@ -64,7 +63,7 @@ final class ShareGroupHandlers {
     ShareGroupHeartbeatResponseData response = new ShareGroupHeartbeatResponseData();
     try {
       ShareMessages.Reply reply = groupFacade.forShareClient(call.context())
-          .heartbeat(beat, missing -> createQueues(call, beat.group(), missing, arrivedMs)).orElse(null);
+          .heartbeat(beat, missing -> createQueues(call, beat.group(), missing)).orElse(null);
       if (reply == null) {
         return new ShareGroupHeartbeatResponse(response.setErrorCode(Errors.TOPIC_AUTHORIZATION_FAILED.code())
             .setErrorMessage("The client may not read all topics that it subscribes to."));
@@ -84,7 +83,7 @@ final class ShareGroupHandlers {
   }
 
   /** Creates as many queues as the time allows. The member gets the other topics after a later heartbeat. */
-  private void createQueues(KafkaCall call, String group, List<MissingQueue> missing, long arrivedMs) {
+  private void createQueues(KafkaCall call, String group, List<MissingQueue> missing) {
     long startMs = clock.millis();
     List<MissingQueue> rotated = new ArrayList<>(missing);
     Collections.rotate(rotated, (int) startMs); // a topic that fails slowly must not always come first
@@ -93,8 +92,7 @@ final class ShareGroupHandlers {
         return;
       }
       try {
-        queues.forClient(call.context()).shareQueues().ensure(group, one.topicId(), one.waitedMs(),
-            () -> clock.millis() - arrivedMs);
+        queues.forClient(call.context()).shareQueues().ensure(group, one.topicId(), one.lookBackMs());
       } catch (OttlaException e) {
         if (PERMANENT.contains(e.code())) {
           throw e;
