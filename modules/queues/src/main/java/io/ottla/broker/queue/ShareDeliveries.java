@@ -89,10 +89,11 @@ final class ShareDeliveries {
       return nothing;
     }
     try {
-      CoveringBatches found = services.logs().read(partition,
-          ranges.stream().map(one -> new CoveringBatches.Range(one.first(), one.last())).toList(), maxBytes - bytes,
-          bytes == 0, memory);
-      return found.batches().hasRemaining() ? found : nothing;
+      List<CoveringBatches.Range> offsets =
+          ranges.stream().map(one -> new CoveringBatches.Range(one.first(), one.last())).toList();
+      CoveringBatches found = services.logs().read(partition, offsets, maxBytes - bytes, bytes == 0, memory);
+      return !found.batches().hasRemaining() ? nothing
+          : new CoveringBatches(LeasedRecords.of(found.batches(), offsets, memory), found.end());
     } catch (OttlaException e) {
       return nothing;
     }
