@@ -113,7 +113,7 @@ class BackupQueuesTest {
 
     @Test
     void deliverySettingsAndHeaderNamesAreRecorded() throws IOException {
-      String settings = "\"ordering\":\"key\",\"filter\":\"a\",\"share_group\":true";
+      String settings = "\"ordering\":\"key\",\"filter\":\"a\",\"share_group\":true,\"holds_retention\":false";
       SERVER.answer("/queues", "{\"queues\":[{\"name\":\"q\",\"paused\":true," + settings + "," + QUEUE + "}]}");
       SERVER.answer("/subscriptions", "{\"subscriptions\":[{\"name\":\"s\",\"rate_limit_per_second\":5,"
           + "\"header_names\":[\"A\"]," + SUBSCRIPTION + "}]}");
@@ -395,6 +395,17 @@ class BackupQueuesTest {
       restore(ExitCode.OK);
       assertThat(SERVER.getAllServeEvents().reversed()).map(event -> event.getRequest().getUrl()).containsSubsequence(
           "/queues/q", "/queues/q/seek?topic=t", "/queues/q?share_group=true", "/queues/q/seek?topic=dead");
+    }
+
+    @Test
+    void aQueueWithoutARetentionHoldIsRestoredWithoutOne() throws IOException {
+      addQueue("\"name\":\"q\",\"topic\":\"dead\",\"share_group\":true,\"holds_retention\":false,"
+          + "\"dead_letter_topic\":null");
+      SERVER.stubFor(put("/queues/q?share_group=true").willReturn(jsonResponse("{}", 201)));
+      restore(ExitCode.OK);
+      assertThat(SERVER.getAllServeEvents())
+          .filteredOn(event -> event.getRequest().getBodyAsString().contains("\"holds_retention\":false"))
+          .map(event -> event.getRequest().getUrl()).containsOnly("/queues/q?share_group=true");
     }
 
     @Test

@@ -28,6 +28,7 @@ record StoredQueue(Kind kind, String name, String topic, boolean sharesName, Obj
   static final List<Kind> KINDS = List.of(Kind.SUBSCRIPTION, Kind.QUEUE);
   static final String HEADER_NAMES = "header_names";
   private static final String CHECKPOINT = "checkpoint";
+  private static final String HOLDS_RETENTION = "holds_retention";
   private static final String PAUSED = "paused";
 
   /**
@@ -48,8 +49,12 @@ record StoredQueue(Kind kind, String name, String topic, boolean sharesName, Obj
       ObjectNode ownership = Json.object();
       Stream.of("owner", "blocked_reason").filter(description::hasNonNull)
           .forEach(field -> ownership.set(field, description.get(field)));
+      ObjectNode settings = kind.settings(description);
+      if (description.has(HOLDS_RETENTION)) {
+        settings.set(HOLDS_RETENTION, description.get(HOLDS_RETENTION));
+      }
       return new StoredQueue(kind, name, description.path("topic").asText(),
-          uses.getOrDefault(name, 0L) > 1, kind.settings(description),
+          uses.getOrDefault(name, 0L) > 1, settings,
           description.path(PAUSED).asBoolean() ? PAUSED : description.path("state").asText(),
           description.path(HEADER_NAMES).valueStream().map(JsonNode::asText).toList(),
           offsets(description.path("positions")), new StoredCheckpoint(description.path(CHECKPOINT)), ownership);

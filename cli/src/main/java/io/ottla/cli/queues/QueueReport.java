@@ -138,6 +138,9 @@ final class QueueReport {
 
   private static void printLosses(Console console, JsonNode description) {
     printIfAny(console, description, "lost", "lost: removed from the topic before they were settled");
+    if (!description.path("holds_retention").asBoolean(true)) {
+      console.print("retention does not wait for this queue; any `alter` makes it wait");
+    }
     long pending = description.path("counts").path("pending_dead_letters").asLong();
     if (pending > 0) {
       JsonNode error = description.path("dead_letter_error");

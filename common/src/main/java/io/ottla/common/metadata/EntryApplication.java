@@ -233,6 +233,8 @@ final class EntryApplication {
     topic(change.queue().topicId(), change);
     require(level >= MetadataLevel.RELEASE_0_3 || !change.queue().ofShareGroup(),
         "share groups are not supported at metadata level " + level, change);
+    require(level >= MetadataLevel.RELEASE_0_4 || change.queue().holdsRetention(),
+        "queues without a retention hold are not supported at metadata level " + level, change);
     require(change.queue().ofShareGroup() || !queues.containsKey(change.queue().name())
         || queues.get(change.queue().name(), change.queue().topicId()) != null,
         "the name belongs to a queue of another topic", change);

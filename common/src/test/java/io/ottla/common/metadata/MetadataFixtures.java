@@ -136,6 +136,7 @@ public final class MetadataFixtures {
     records.add(new AclRecord(new Acl(ResourceType.SUBJECT, "shop/", PatternType.PREFIXED, "User:amy", Acl.ANY,
         AclOperation.WRITE, Permission.ALLOW)));
     records.add(new MetadataRecord.QueueRecord(queue.forShareGroup()));
+    records.add(new MetadataRecord.QueueRecord(queue.forShareGroup().holdingRetention(false)));
     records.add(new MetadataRecord.RemoveQueue("jobs", TOPIC));
     records.add(new MetadataRecord.ConfigRecord(ConfigResource.group("jobs"), ShareGroupConfigs.OWNER,
         new QueueOwner("User:a b", List.of("Group:a"), "10.0.0.1", QueueOwner.Account.USER).text()));

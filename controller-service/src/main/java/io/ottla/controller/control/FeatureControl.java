@@ -70,12 +70,21 @@ final class FeatureControl {
 
   /** Returns the records that raise the level, and that keep the former behavior where a new default differs. */
   static List<MetadataRecord> upgradeRecords(int level, int wanted) {
-    FeatureLevel raised = new FeatureLevel(MetadataLevel.FEATURE, wanted);
+    List<MetadataRecord> records = new ArrayList<>();
+    records.add(new FeatureLevel(MetadataLevel.FEATURE, wanted));
     // The operators of an existing cluster may rely on the time at which records are deleted, and on the placement.
-    return level < MetadataLevel.RELEASE_0_3 && wanted >= MetadataLevel.RELEASE_0_3
-        ? List.of(raised, new MetadataRecord.ConfigRecord(ConfigResource.CLUSTER, ClusterConfigs.QUEUE_GRACE_MS, "0"),
-            new MetadataRecord.ConfigRecord(ConfigResource.CLUSTER, BalanceConfigs.MODE.name(), BalanceConfigs.OFF))
-        : List.of(raised);
+    if (level < MetadataLevel.RELEASE_0_3 && wanted >= MetadataLevel.RELEASE_0_3) {
+      records.add(clusterSetting(ClusterConfigs.QUEUE_GRACE_MS, "0"));
+      records.add(clusterSetting(BalanceConfigs.MODE.name(), BalanceConfigs.OFF));
+    }
+    if (level < MetadataLevel.RELEASE_0_4 && wanted >= MetadataLevel.RELEASE_0_4) {
+      records.add(clusterSetting(ClusterConfigs.SHARE_RETENTION_HOLD.name(), "true"));
+    }
+    return records;
+  }
+
+  private static MetadataRecord clusterSetting(String name, String value) {
+    return new MetadataRecord.ConfigRecord(ConfigResource.CLUSTER, name, value);
   }
 
   private static void check(int level, int wanted, List<Node> nodes) {

@@ -76,6 +76,9 @@ final class QueueControl {
     if (next.ofShareGroup()) {
       FeatureControl.requireLevel(image, MetadataLevel.RELEASE_0_3, "Share groups");
     }
+    if (!next.holdsRetention()) {
+      FeatureControl.requireLevel(image, MetadataLevel.RELEASE_0_4, "Queues without a retention hold");
+    }
     requireWithinLimits(image, next);
     List<MetadataRecord> records = new ArrayList<>(topics.createInternal(image, InternalTopic.QUEUES).records());
     records.add(new MetadataRecord.QueueRecord(next));
@@ -117,7 +120,7 @@ final class QueueControl {
 
   private static boolean hasSameOwnerAndSettings(QueueDefinition current, QueueDefinition next) {
     return Objects.equals(current.owner(), next.owner()) && current.settings().equals(next.settings())
-        && requests(current).equals(requests(next));
+        && current.holdsRetention() == next.holdsRetention() && requests(current).equals(requests(next));
   }
 
   /** Returns the settings that determine where a subscription's requests go, what they carry, and how often. */

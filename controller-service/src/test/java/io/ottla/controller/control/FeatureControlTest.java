@@ -159,4 +159,13 @@ class FeatureControlTest {
     assertThat(control.administer(create).error()).isEmpty();
     assertThat(control.administer(alter).error()).isEmpty();
   }
+
+  @Test
+  void theShareGroupsOfAnUpgradedClusterKeepHoldingRetention() {
+    update(4, false, CONTROLLER);
+    assertThat(control.speculative().clusterConfig("share.retention.hold.enable")).isEmpty();
+
+    update(5, false, CONTROLLER);
+    assertThat(control.speculative().clusterConfig("share.retention.hold.enable")).contains("true");
+  }
 }

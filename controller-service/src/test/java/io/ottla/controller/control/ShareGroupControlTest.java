@@ -167,4 +167,15 @@ class ShareGroupControlTest {
   void aValueThatWouldNotApplyIsRejected(String name, String value) {
     assertThat(set(name, value)).contains(ErrorCode.INVALID_CONFIG);
   }
+
+  @Test
+  void onlyAPutChangesWhetherAQueueHoldsRetention() {
+    assertThat(alter(JOIN, plain("a").forShareGroup().holdingRetention(false))).isEmpty();
+    assertThat(set(LOCK, "3000")).isEmpty();
+    assertThat(stored("a").holdsRetention()).isFalse();
+
+    QueueDefinition holding = stored("a").pausing(true).holdingRetention(true);
+    assertThat(alter(AlterQueueRequest.Action.PAUSE, holding)).contains(ErrorCode.INVALID_REQUEST);
+    assertThat(alter(PUT, holding)).isEmpty();
+  }
 }

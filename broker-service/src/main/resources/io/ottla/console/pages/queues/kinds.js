@@ -30,6 +30,7 @@ import { badge } from '../../ui/parts.js';
  * @property {string} [blocked_reason]
  * @property {boolean} [paused]
  * @property {boolean} [share_group]
+ * @property {boolean} [holds_retention]
  * @property {{member_id: string, client_id: string, client_host: string}[]} [members]
  * @property {{partition: number, offset: number, waiting: number}[]} [key_backlogs]
  * @property {string[]} [header_names]
@@ -198,7 +199,13 @@ export function pathOf(kind, { name, topic, share_group: isShared }, rest = '', 
 
 /** @param {Queue} queue */
 export function queueBadges(queue) {
-  return [queue.paused ? badge('neutral', 'Paused') : '', ' ', queue.share_group ? badge('info', 'Share group') : ''];
+  return [
+    queue.paused ? badge('neutral', 'Paused') : '',
+    ' ',
+    queue.share_group ? badge('info', 'Share group') : '',
+    ' ',
+    queue.holds_retention === false ? badge('neutral', 'No retention hold') : '',
+  ];
 }
 
 /** The `dead_letter_topic` in a description for a user who may not describe that topic. */

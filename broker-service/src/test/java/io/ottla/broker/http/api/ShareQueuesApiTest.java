@@ -168,4 +168,63 @@ class ShareQueuesApiTest {
     assertThat(send("PUT", "/queues/g", "{'topic':'work','dead_letter_topic':'dead'}").headers().allValues("Warning"))
         .singleElement().asString().contains("share.record.lock.duration.ms");
   }
+
+  private void raiseToLevel5() {
+    cluster.change(List.of(new MetadataRecord.FeatureLevel(MetadataLevel.FEATURE, MetadataLevel.RELEASE_0_4)));
+  }
+
+  private static String warnings(String method, String path, String body) throws Exception {
+    HttpResponse<String> response = send(method, path, body);
+    assertThat(response.statusCode()).as(response.body()).isBetween(200, 299);
+    return String.join("\n", response.headers().allValues("Warning"));
+  }
+
+  @Test
+  void theLevelAndTheClusterSettingDecideOnlyWhetherANewQueueHoldsRetention() {
+    join("old", "work");
+    raiseToLevel5();
+    join("new", "work");
+    assertThat(join("old", "work").holdsRetention()).isTrue();
+
+    cluster.change(
+        List.of(new MetadataRecord.ConfigRecord(ConfigResource.CLUSTER, "share.retention.hold.enable", "true")));
+    assertThat(join("new", "work").holdsRetention()).isFalse();
+    assertThat(join("newest", "work").holdsRetention()).isTrue();
+  }
+
+  @Test
+  void anyPutMakesAConsumersQueueHoldRetention() throws Exception {
+    raiseToLevel5();
+    join("g", "work");
+    assertThat(outcome(send("POST", "/queues/g/seek", "{'to':'earliest'}"))).isEqualTo("204");
+    assertThat(outcome(send("POST", "/queues/g/pause", ""))).isEqualTo("204");
+    assertThat(json(ApiServer.get("/queues/g")).path("holds_retention")).hasToString("false");
+
+    assertThat(warnings("PUT", "/queues/g?share_group=true", "{'topic':'work','holds_retention':false}"))
+        .contains("'holds_retention' is ignored");
+    assertThat(json(ApiServer.get("/queues/g")).has("holds_retention")).isFalse();
+  }
+
+  @Test
+  void aRestoreCreatesAQueueWithoutAHoldFromLevel5() throws Exception {
+    String body = "{'topic':'work','start':'restore','holds_retention':false}";
+    assertThat(warnings("PUT", "/queues/old?share_group=true", body)).contains("'holds_retention' is ignored");
+    raiseToLevel5();
+    assertThat(warnings("PUT", "/queues/plain", body)).contains("'holds_retention' is ignored");
+    assertThat(warnings("PUT", "/queues/g?share_group=true", body)).doesNotContain("holds_retention");
+    assertThat(join("g", "work").holdsRetention()).isFalse();
+  }
+
+  @Test
+  void theWarningsOfLossesAssumeNoGracePeriodForAQueueWithoutAHold() throws Exception {
+    raiseToLevel5();
+    join("g", "work");
+    long timestamp = System.currentTimeMillis() - 3_600_000;
+    String configs = "/v3/clusters/c1/topics/work/configs/";
+
+    assertThat(warnings("POST", "/topics/work",
+        "{'records':[{'value':1,'delay_ms':604000000,'timestamp':" + timestamp + "}]}")).contains("no grace period");
+    assertThat(warnings("PUT", configs + "retention.ms", "{'value':'5000'}")).contains("queue g", "no grace period");
+    assertThat(warnings("PUT", configs + "cleanup.policy", "{'value':'compact'}")).contains("do not wait for queue g");
+  }
 }

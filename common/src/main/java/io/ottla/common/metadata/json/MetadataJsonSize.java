@@ -143,6 +143,7 @@ final class MetadataJsonSize {
         + (queue.settings().filter() == null ? 0 : ",\"filter\":\"\"".length() + text(queue.settings().filter()))
         + (queue.pausedNow() ? ",\"paused\":true".length() : 0) + (webhook == null ? 0 : boundOfRequests(webhook))
         + (queue.ofShareGroup() ? ",\"shareGroup\":true".length() : 0)
+        + (queue.holdsRetention() ? 0 : ",\"noHold\":true".length())
         + bound(queue.owner()) + (queue.generations() == null ? 0 : FIXED + numbers(queue.generations().listed()))
         + (queue.deadLetterSecret() == null ? 0
             : FIXED + text(queue.deadLetterSecret().secret()) + text(queue.deadLetterSecret().publicKey()));

@@ -22,11 +22,12 @@ import org.jspecify.annotations.Nullable;
  * @param generations null if all partitions and the redriven copies have the latest generation
  * @param paused true or null; see {@link #pausedNow}. Set only from metadata level 4, and never for a subscription.
  * @param shareGroup true or null; see {@link #ofShareGroup}. Set only from metadata level 4, and never changed.
+ * @param noHold true or null; see {@link #holdsRetention}. Set only from metadata level 5.
  */
 public record QueueDefinition(String name, UUID queueId, long revision, UUID topicId, long createdMs, String start,
     int generation, List<Long> startOffsets, QueueSettings settings, @Nullable Webhook webhook,
     @Nullable QueueOwner owner, @Nullable DeadLetterSecret deadLetterSecret, @Nullable Generations generations,
-    @Nullable Boolean paused, @Nullable Boolean shareGroup) {
+    @Nullable Boolean paused, @Nullable Boolean shareGroup, @Nullable Boolean noHold) {
   /** The maximum number of queues in a cluster, not counting subscriptions. */
   public static final int MAX_QUEUES = 10_000;
   /** The limit for the start offsets of all queues together, which every node holds in memory. */
@@ -42,6 +43,7 @@ public record QueueDefinition(String name, UUID queueId, long revision, UUID top
     startOffsets = List.copyOf(startOffsets);
     paused = Boolean.TRUE.equals(paused) ? paused : null; // the default is not stored
     shareGroup = Boolean.TRUE.equals(shareGroup) ? shareGroup : null;
+    noHold = Boolean.TRUE.equals(noHold) ? noHold : null;
   }
 
   /** Creates a definition that is not paused. */
@@ -49,7 +51,7 @@ public record QueueDefinition(String name, UUID queueId, long revision, UUID top
       int generation, List<Long> startOffsets, QueueSettings settings, @Nullable Webhook webhook,
       @Nullable QueueOwner owner, @Nullable DeadLetterSecret deadLetterSecret, @Nullable Generations generations) {
     this(name, queueId, revision, topicId, createdMs, start, generation, startOffsets, settings, webhook, owner,
-        deadLetterSecret, generations, null, null);
+        deadLetterSecret, generations, null, null, null);
   }
 
   /** Creates a definition without an owner and a secret. */
@@ -86,7 +88,7 @@ public record QueueDefinition(String name, UUID queueId, long revision, UUID top
   /** Returns the next revision, with these settings. */
   public QueueDefinition with(QueueSettings newSettings, @Nullable Webhook newWebhook) {
     return new QueueDefinition(name, queueId, revision + 1, topicId, createdMs, start, generation, startOffsets,
-        newSettings, newWebhook, owner, deadLetterSecret, generations, paused, shareGroup);
+        newSettings, newWebhook, owner, deadLetterSecret, generations, paused, shareGroup, noHold);
   }
 
   /** Returns whether a queue leases nothing. A subscription has a {@link Webhook#state} instead. */
@@ -102,7 +104,7 @@ public record QueueDefinition(String name, UUID queueId, long revision, UUID top
   /** Returns the next revision, paused or resumed. Requires metadata level 4. */
   public QueueDefinition pausing(boolean pause) {
     return new QueueDefinition(name, queueId, revision + 1, topicId, createdMs, start, generation, startOffsets,
-        settings, webhook, owner, deadLetterSecret, generations, pause, shareGroup);
+        settings, webhook, owner, deadLetterSecret, generations, pause, shareGroup, noHold);
   }
 
   /** Returns the next revision, which discards the state of all records and starts at these offsets. */
@@ -144,7 +146,7 @@ public record QueueDefinition(String name, UUID queueId, long revision, UUID top
    */
   public QueueDefinition skippingGenerationsTo(int used) {
     return new QueueDefinition(name, queueId, revision + 1, topicId, createdMs, start, used, startOffsets, settings,
-        webhook, owner, deadLetterSecret, allGenerations(), paused, shareGroup);
+        webhook, owner, deadLetterSecret, allGenerations(), paused, shareGroup, noHold);
   }
 
   /** Returns whether the queue has had no seek since {@link #skippingGenerationsTo}, which a quorum recovery calls. */
@@ -170,7 +172,7 @@ public record QueueDefinition(String name, UUID queueId, long revision, UUID top
         : new QueueDefinition(name, queueId, revision, topicId, createdMs, start, Math.max(generation, other.latest()),
             offsets, settings, webhook, owner, deadLetterSecret,
             new Generations(listed, Math.max(own.others(), other.others()), Math.max(own.copies(), other.copies())),
-            paused, shareGroup);
+            paused, shareGroup, noHold);
   }
 
   public Generations allGenerations() {
@@ -183,7 +185,7 @@ public record QueueDefinition(String name, UUID queueId, long revision, UUID top
 
   private QueueDefinition nextGeneration(List<Long> offsets, @Nullable Generations next) {
     return new QueueDefinition(name, queueId, revision + 1, topicId, createdMs, start, generation + 1, offsets,
-        settings, webhook, owner, deadLetterSecret, next, paused, shareGroup);
+        settings, webhook, owner, deadLetterSecret, next, paused, shareGroup, noHold);
   }
 
   /** Returns whether the queue was created for a share group, whose id can be any text and can have further queues. */
@@ -194,18 +196,29 @@ public record QueueDefinition(String name, UUID queueId, long revision, UUID top
   /** Returns the same revision of a new queue, as a queue {@linkplain #ofShareGroup of a share group}. */
   public QueueDefinition forShareGroup() {
     return new QueueDefinition(name, queueId, revision, topicId, createdMs, start, generation, startOffsets, settings,
-        webhook, owner, deadLetterSecret, generations, paused, true);
+        webhook, owner, deadLetterSecret, generations, paused, true, noHold);
+  }
+
+  /** Returns whether retention and compaction wait for the records that the queue has not settled. */
+  public boolean holdsRetention() {
+    return noHold == null;
+  }
+
+  /** Returns the same revision, with or without its hold. A queue without one requires metadata level 5. */
+  public QueueDefinition holdingRetention(boolean holds) {
+    return new QueueDefinition(name, queueId, revision, topicId, createdMs, start, generation, startOffsets, settings,
+        webhook, owner, deadLetterSecret, generations, paused, shareGroup, !holds);
   }
 
   /** Returns the same revision, with this owner. */
   public QueueDefinition ownedBy(@Nullable QueueOwner newOwner) {
     return new QueueDefinition(name, queueId, revision, topicId, createdMs, start, generation, startOffsets, settings,
-        webhook, newOwner, deadLetterSecret, generations, paused, shareGroup);
+        webhook, newOwner, deadLetterSecret, generations, paused, shareGroup, noHold);
   }
 
   /** Returns the same revision, with this secret. */
   public QueueDefinition signingWith(DeadLetterSecret secret) {
     return new QueueDefinition(name, queueId, revision, topicId, createdMs, start, generation, startOffsets, settings,
-        webhook, owner, secret, generations, paused, shareGroup);
+        webhook, owner, secret, generations, paused, shareGroup, noHold);
   }
 }

@@ -53,9 +53,14 @@ public final class ClusterConfigs {
           + "800 bytes.")
       .since(MetadataLevel.RELEASE_0_3);
 
+  public static final ConfigKey SHARE_RETENTION_HOLD = ConfigKey.flag("share.retention.hold.enable",
+      "share.retention.hold.enable",
+      "Whether retention and compaction wait for the queues that share consumers create from now on.")
+      .since(MetadataLevel.RELEASE_0_4);
+
   /** The dynamic settings that have a built-in default and exist only for the whole cluster. */
   private static final List<ConfigKey> KEYS = Stream.concat(BalanceConfigs.KEYS.stream(), Stream.of(REPLICA_SELECTOR,
-      ThrottleConfigs.RATE, SCHEMA_REGISTRY_MAX_BYTES,
+      ThrottleConfigs.RATE, SCHEMA_REGISTRY_MAX_BYTES, SHARE_RETENTION_HOLD,
       ConfigKey.flag(AUTO_CREATE_TOPICS, AUTO_CREATE_TOPICS, "Whether a topic is created on first use.")
           .since(MetadataLevel.KAFKA_PROTOCOL)))
       .toList();

@@ -104,8 +104,8 @@ class MetadataJsonTest {
         BrokerChange.directoryIds BrokerChange.fenced BrokerChange.inControlledShutdown Config.value \
         EndSessions.userKey PartitionChange.adding PartitionChange.directories PartitionChange.elr PartitionChange.isr \
         PartitionChange.lastKnownLeader PartitionChange.leader PartitionChange.leaderRecoveryState \
-        PartitionChange.removing PartitionChange.replicas Queue.deadLetterSecret Queue.generations Queue.owner \
-        Queue.paused Queue.shareGroup Queue.webhook Quota.clientId Quota.ip \
+        PartitionChange.removing PartitionChange.replicas Queue.deadLetterSecret Queue.generations Queue.noHold \
+        Queue.owner Queue.paused Queue.shareGroup Queue.webhook Quota.clientId Quota.ip \
         Quota.user Quota.value RegisterBroker.rack RegisteredSchema.metadata \
         RegistrySettings.compatibility RegistrySettings.mode RegistrySettings.normalize RegistrySettings.policy \
         RemoteDownload.copy RemoveQueue.topicId Schema.document ScramCredential.keyId""");

@@ -30,6 +30,7 @@ import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -176,12 +177,13 @@ public final class AuthorizedQueues {
     QueueCall.Settled settled = queues.settle(found.queue(), leases, how);
     // A coordinator that has taken over since the delivery does not know the age of the records.
     long ageMs = Math.max(settled.ageWhenDueMs(), how.action().releases() ? how.millis() : 0);
-    return new Settled(settled.results(), DelayWarnings.ofRelease(cluster.image(), found.topic(), ageMs));
+    return new Settled(settled.results(), DelayWarnings.ofRelease(cluster.image(), found.queue(), ageMs));
   }
 
   /** Returns the lowest offsets that queues need. It checks no ACL, so the caller must not reveal the queues' names. */
-  Map<TopicIdPartition, QueueCall.Position> positions(List<TopicIdPartition> partitions) {
-    return queues.positions(partitions);
+  Map<TopicIdPartition, QueueCall.Position> positions(List<TopicIdPartition> partitions,
+      Predicate<QueueDefinition> selected) {
+    return queues.positions(partitions, selected);
   }
 
   /** @param check aborts the request by throwing */

@@ -26,6 +26,7 @@ import java.util.Map;
 import java.util.concurrent.CancellationException;
 import java.util.function.BooleanSupplier;
 import java.util.function.Function;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /** The queue operations, which any broker serves by routing them to the queue's coordinator. Methods block. */
@@ -126,9 +127,10 @@ final class ClusterQueueGateway {
         ? new QueueCall.Settled(Collections.nCopies(leases.size(), 0L), settled.ageWhenDueMs()) : settled;
   }
 
-  /** Returns the lowest offset that a queue needs in each of these partitions that has queues. */
-  Map<TopicIdPartition, QueueCall.Position> positions(List<TopicIdPartition> partitions) {
-    PositionQuery query = new PositionQuery(router, view.image(), partitions);
+  /** Returns the lowest offset that a selected queue needs in each of these partitions that has such queues. */
+  Map<TopicIdPartition, QueueCall.Position> positions(List<TopicIdPartition> partitions,
+      Predicate<QueueDefinition> selected) {
+    PositionQuery query = new PositionQuery(router, view.image(), partitions, selected);
     query.await();
     return query.positions();
   }

@@ -15,6 +15,8 @@ enum LossRisk {
       + "record can be deleted before its last delivery. Raise one of these settings."),
   COMPACTED_TOPIC("Compaction does not wait long enough for %s, so an unsettled record can be replaced by a later "
       + "record with the same key. Raise retention.queue.grace.ms, and keep max.compaction.lag.ms above it."),
+  NO_HOLD("Retention and compaction do not wait for %s, so they can remove unsettled records. A PUT of a queue makes "
+      + "them wait."),
   COMPACTED_DEAD_LETTERS("The dead-letter topic of %s is compacted, so a dead letter can be replaced by a later one "
       + "with the same key. Set that topic's cleanup.policy to delete.");
 
@@ -33,12 +35,13 @@ enum LossRisk {
     Set<LossRisk> risks = EnumSet.noneOf(LossRisk.class);
     QueueSettings settings = queue.settings();
     long scheduleMs = IntStream.range(1, settings.maxDeliveries()).mapToLong(settings::retryDelayMs).sum();
-    image.topic(queue.topicId()).map(topic -> RecordLifetime.of(image, topic)).ifPresent(lifetime -> {
+    boolean held = queue.holdsRetention();
+    image.topic(queue.topicId()).map(topic -> RecordLifetime.of(image, topic, held)).ifPresent(lifetime -> {
       if (scheduleMs > lifetime.retentionMs()) {
-        risks.add(SCHEDULE);
+        risks.add(held ? SCHEDULE : NO_HOLD);
       }
       if (lifetime.cutByMaxLag() || lifetime.compactionMs() < Math.max(scheduleMs, settings.leaseMs())) {
-        risks.add(COMPACTED_TOPIC);
+        risks.add(held ? COMPACTED_TOPIC : NO_HOLD);
       }
     });
     Optional<TopicImage> letters = Optional.ofNullable(settings.deadLetterTopic()).flatMap(image::topic);

@@ -21,6 +21,7 @@ import java.util.TreeMap;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Future;
+import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
@@ -39,11 +40,12 @@ final class PositionQuery {
 
   private record Sent(QueueCall.Positions request, CompletableFuture<QueueCall.Lowest> response) {}
 
-  /** Sends the requests. */
-  PositionQuery(CoordinatorRouter<QueueCalls> router, MetadataImage image, Collection<TopicIdPartition> partitions) {
+  /** Sends the requests for the selected queues. */
+  PositionQuery(CoordinatorRouter<QueueCalls> router, MetadataImage image, Collection<TopicIdPartition> partitions,
+      Predicate<QueueDefinition> selected) {
     int coordinators = image.topic(InternalTopic.QUEUES).map(topic -> topic.partitions().size()).orElse(1);
     Map<Integer, List<QueueCall.TopicQueues>> byCoordinator = new TreeMap<>();
-    byTopic(partitions).forEach((topicId, numbers) -> queuesOf(image, topicId).stream()
+    byTopic(partitions).forEach((topicId, numbers) -> queuesOf(image, topicId).stream().filter(selected)
         .collect(Collectors.groupingBy(queue -> StatePartition.partitionOf(queue.name(), coordinators),
             Collectors.mapping(QueueCall.Target::of, Collectors.toList())))
         .forEach((coordinator, queues) -> {

@@ -165,12 +165,17 @@ public final class QueueAdmin {
    * @param push null for a queue
    */
   public Put put(String name, String topicName, QueueStart start, QueueSettings settings, @Nullable PushSettings push) {
-    return put(name, topicName, start, settings, push, false);
+    return put(name, topicName, start, settings, push, false, true);
   }
 
-  /** @param shareGroup whether a new queue is {@linkplain QueueDefinition#ofShareGroup that of a share group} */
+  /**
+   * Creates a queue, or replaces its settings and makes it {@linkplain QueueDefinition#holdsRetention hold retention}.
+   *
+   * @param shareGroup whether a new queue is {@linkplain QueueDefinition#ofShareGroup that of a share group}
+   * @param holds whether such a new queue holds retention; below metadata level 5, every queue does
+   */
   public Put put(String name, String topicName, QueueStart start, QueueSettings settings, @Nullable PushSettings push,
-      boolean shareGroup) {
+      boolean shareGroup, boolean holds) {
     QueueNames.requireValid(cluster, name, shareGroup);
     TopicImage topic = validate(name, topicName, settings, push);
     AtomicReference<@Nullable QueueDefinition> replaced = new AtomicReference<>();
@@ -180,7 +185,7 @@ public final class QueueAdmin {
       QueueDefinition next =
           current == null ? create(name, topic, start, settings, push) : replace(current, settings, push);
       if (current == null && shareGroup) {
-        next = next.forShareGroup();
+        next = next.forShareGroup().holdingRetention(holds || cluster.image().level() < MetadataLevel.RELEASE_0_4);
       }
       return new AuthorizedQueues.Found(next.ownedBy(shared.owners().ownerFor(cluster.caller(), cluster.image())),
           topicName);
@@ -257,7 +262,7 @@ public final class QueueAdmin {
           .exception("The name " + current.name() + " belongs to a " + current.kind().label() + ".");
     }
     if (old == null || push == null) {
-      return current.with(settings, null);
+      return current.with(settings, null).holdingRetention(true);
     }
     return withWebhook(current, settings, push.replace(old));
   }

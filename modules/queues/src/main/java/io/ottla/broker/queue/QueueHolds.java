@@ -10,6 +10,7 @@ import io.ottla.common.metadata.queue.QueueDefinition;
 import java.util.Collection;
 import java.util.List;
 import java.util.Map;
+import java.util.UUID;
 import java.util.function.Function;
 
 /**
@@ -38,6 +39,10 @@ public final class QueueHolds implements RetentionHolds {
     return new Pending(view.image(), partitions);
   }
 
+  private static List<QueueDefinition> holders(MetadataImage image, UUID topicId) {
+    return PositionQuery.queuesOf(image, topicId).stream().filter(QueueDefinition::holdsRetention).toList();
+  }
+
   private static long graceMs(MetadataImage image, TopicIdPartition partition) {
     return image.topic(partition.topicId()).filter(topic -> !image.isInternal(topic))
         .map(topic -> RecordLifetime.graceMs(image, topic)).orElse(0L);
@@ -51,7 +56,8 @@ public final class QueueHolds implements RetentionHolds {
     private Pending(MetadataImage image, Collection<TopicIdPartition> partitions) {
       this.queried = image;
       this.query = new PositionQuery(router, image, partitions.stream()
-          .filter(one -> !PositionQuery.queuesOf(image, one.topicId()).isEmpty() && graceMs(image, one) > 0).toList());
+          .filter(one -> !holders(image, one.topicId()).isEmpty() && graceMs(image, one) > 0).toList(),
+          QueueDefinition::holdsRetention);
     }
 
     /** Returns the holds according to the responses so far. */
@@ -61,12 +67,12 @@ public final class QueueHolds implements RetentionHolds {
         // Outdated metadata may lack a queue, or its last seek.
         boolean outdated = view.outdated();
         MetadataImage image = view.image();
-        List<QueueDefinition> queues = PositionQuery.queuesOf(image, partition.topicId());
+        List<QueueDefinition> queues = holders(image, partition.topicId());
         if (queues.isEmpty() && !outdated) {
           return Hold.NONE;
         }
         QueueCall.Position position = positions.get(partition);
-        boolean current = !outdated && queues.equals(PositionQuery.queuesOf(queried, partition.topicId()));
+        boolean current = !outdated && queues.equals(holders(queried, partition.topicId()));
         return new Hold(position != null && current ? Math.max(0, position.offset()) : 0, graceMs(image, partition));
       };
     }

@@ -15,9 +15,10 @@ import io.ottla.common.metadata.settings.TopicSettings;
 record RecordLifetime(long retentionMs, long compactionMs, boolean cutByMaxLag) {
   static final long UNLIMITED = Long.MAX_VALUE;
 
-  static RecordLifetime of(MetadataImage image, TopicImage topic) {
+  /** Returns the lifetime for a queue that holds retention, or for one that gets no grace period. */
+  static RecordLifetime of(MetadataImage image, TopicImage topic, boolean held) {
     TopicSettings settings = image.settings(topic);
-    long graceMs = graceMs(image, topic);
+    long graceMs = held ? graceMs(image, topic) : 0;
     long retentionMs =
         settings.deletes() && settings.retentionMs() >= 0 ? sum(settings.retentionMs(), graceMs) : UNLIMITED;
     if (!settings.compacts()) {
@@ -32,6 +33,12 @@ record RecordLifetime(long retentionMs, long compactionMs, boolean cutByMaxLag) 
   /** Returns the effective grace period. Below metadata level 4, not every broker would respect one. */
   static long graceMs(MetadataImage image, TopicImage topic) {
     return image.level() < MetadataLevel.RELEASE_0_3 ? 0 : image.settings(topic).retentionQueueGraceMs();
+  }
+
+  /** Names the settings that make up {@link #retentionMs}, for a warning. */
+  static String retentionSettings(boolean held) {
+    return held ? "retention.ms plus retention.queue.grace.ms"
+        : "retention.ms, and a queue that a share consumer has created gets no grace period";
   }
 
   private static long sum(long a, long b) {

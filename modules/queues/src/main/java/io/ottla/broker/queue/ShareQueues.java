@@ -11,6 +11,7 @@ import io.ottla.common.metadata.queue.QueueDefinition;
 import io.ottla.common.metadata.queue.QueueKind;
 import io.ottla.common.metadata.queue.QueueOwner;
 import io.ottla.common.metadata.queue.QueueSettings;
+import io.ottla.common.metadata.settings.ClusterConfigs;
 import io.ottla.common.metadata.settings.GroupConfigs;
 import io.ottla.common.metadata.settings.ShareGroupConfigs;
 import io.ottla.common.security.AclOperation;
@@ -71,7 +72,9 @@ public final class ShareQueues {
     }
     QueueOwner grantor =
         settings.deadLetterTopic() != null && isGranted(image, group, topic) ? configs.deadLetterOwner() : null;
-    QueueDefinition queue = admin.create(group, topic, start, settings, null).forShareGroup()
+    boolean holds = image.level() < MetadataLevel.RELEASE_0_4
+        || Boolean.parseBoolean(image.clusterSetting(ClusterConfigs.SHARE_RETENTION_HOLD));
+    QueueDefinition queue = admin.create(group, topic, start, settings, null).forShareGroup().holdingRetention(holds)
         .ownedBy(grantor == null ? shared.owners().ownerFor(cluster.caller(), image) : grantor);
     return admin.store(AlterQueueRequest.Action.JOIN, new AuthorizedQueues.Found(queue, topic.name()));
   }

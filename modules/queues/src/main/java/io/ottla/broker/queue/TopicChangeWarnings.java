@@ -75,7 +75,7 @@ public final class TopicChangeWarnings {
   public LongFunction<List<String>> beforeDeletingRecords(TopicImage topic, int partition) {
     TopicIdPartition id = new TopicIdPartition(topic.id(), partition);
     Position lowest = cluster.allows(AclOperation.DELETE, topic.name())
-        ? queues.positions(List.of(id)).getOrDefault(id, Position.NONE) : Position.NONE;
+        ? queues.positions(List.of(id), _ -> true).getOrDefault(id, Position.NONE) : Position.NONE;
     return start -> {
       if (Math.max(0, lowest.offset()) >= start) {
         return List.of();
@@ -116,7 +116,8 @@ public final class TopicChangeWarnings {
       warnings.add("retention.bytes does not wait for " + names(limited) + ", so a larger backlog loses records.");
     }
     Optional.ofNullable(topic).filter(name -> !queuesOf(name).isEmpty()).flatMap(before::topic)
-        .flatMap(found -> expiredBacklog(found, after)).ifPresent(warnings::add);
+        .flatMap(found -> expiredBacklog(found, after, true).or(() -> expiredBacklog(found, after, false)))
+        .ifPresent(warnings::add);
     return warnings;
   }
 
@@ -125,22 +126,22 @@ public final class TopicChangeWarnings {
         .map(TopicSettings::retentionBytes).filter(bytes -> bytes >= 0).orElse(Long.MAX_VALUE);
   }
 
-  /** Returns a warning if a shorter retention has already ended for a record that a queue needs. */
-  private Optional<String> expiredBacklog(TopicImage topic, MetadataImage after) {
-    long retentionMs = RecordLifetime.of(after, topic).retentionMs();
+  /** Returns a warning if a shorter retention has already ended for a record that a queue with this hold needs. */
+  private Optional<String> expiredBacklog(TopicImage topic, MetadataImage after, boolean held) {
+    long retentionMs = RecordLifetime.of(after, topic, held).retentionMs();
     long oldestMs = wallClock.getAsLong() - retentionMs;
-    if (retentionMs >= RecordLifetime.of(before, topic).retentionMs() || oldestMs < 0) {
+    if (retentionMs >= RecordLifetime.of(before, topic, held).retentionMs() || oldestMs < 0) {
       return Optional.empty();
     }
     List<TopicIdPartition> partitions = IntStream.range(0, Math.min(AGE_PARTITIONS, topic.partitions().size()))
         .mapToObj(number -> new TopicIdPartition(topic.id(), number)).toList();
     try {
-      return queues.positions(partitions).entrySet().stream()
+      return queues.positions(partitions, queue -> queue.holdsRetention() == held).entrySet().stream()
           .sorted(Comparator.comparingInt(one -> one.getKey().partition()))
           .filter(one -> one.getValue().offset() >= 0
               && one.getValue().offset() < records.offsetAt(topic.name(), one.getKey().partition(), oldestMs).offset())
           .findFirst().map(one -> "Records that " + name(one.getValue()) + " has not settled are older than the new "
-              + "retention.ms plus retention.queue.grace.ms, so retention can delete them now.");
+              + RecordLifetime.retentionSettings(held) + ", so retention can delete them now.");
     } catch (OttlaException e) {
       return Optional.empty(); // the change has succeeded, and a missing leader must not fail its response
     }

@@ -9,6 +9,7 @@ import io.ottla.broker.queue.core.Settlement;
 import io.ottla.broker.records.produce.RecordResult;
 import io.ottla.common.error.ErrorCode;
 import io.ottla.common.id.TopicIdPartition;
+import io.ottla.common.metadata.MetadataLevel;
 import io.ottla.common.metadata.MetadataRecord;
 import io.ottla.common.metadata.queue.QueueDefinition;
 import io.ottla.common.metadata.queue.QueueSettings;
@@ -186,5 +187,37 @@ class QueueHoldsTest {
 
     assertThat(offset()).isEqualTo(2);
     assertThat(sent).hasSize(4).allMatch(call -> WireJson.write(call).length < 500_000);
+  }
+
+  private QueueDefinition addQueueWithoutHold() {
+    broker.change(new MetadataRecord.FeatureLevel(MetadataLevel.FEATURE, MetadataLevel.RELEASE_0_4));
+    QueueDefinition added = broker.define("look", SETTINGS, null).forShareGroup().holdingRetention(false);
+    broker.put(added);
+    return added;
+  }
+
+  @Test
+  void aQueueWithoutAHoldLeavesThePositionToTheOtherQueues() {
+    settle(lease(), Settlement.Action.ACK, 0);
+    QueueDefinition look = addQueueWithoutHold();
+    Function<TopicIdPartition, Hold> beforePut = query();
+    assertThat(beforePut.apply(PARTITION).offset()).isEqualTo(1);
+
+    broker.put(look.with(SETTINGS, null).holdingRetention(true));
+    assertThat(List.of(beforePut.apply(PARTITION).offset(), offset())).containsOnly(0L);
+  }
+
+  @Test
+  void aQueueWithoutAHoldNeedsNoRequestAndCountsItsLosses() {
+    QueueDefinition look = addQueueWithoutHold();
+    broker.change(new MetadataRecord.RemoveQueue("jobs"));
+    assertThat(query().apply(PARTITION)).isEqualTo(Hold.NONE);
+    assertThat(sent).isEmpty();
+
+    broker.topics.trim(SimTopics.WORK, 0, 4);
+    CompletableFuture<QueueCall.Status> status = broker.call(new QueueCall.Describe(QueueCall.Target.of(look)));
+    broker.log.onWait = broker.log::commitAll;
+    commit();
+    assertThat(status.resultNow().counts().lost()).isEqualTo(4);
   }
 }

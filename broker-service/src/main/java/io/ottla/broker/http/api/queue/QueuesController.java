@@ -70,6 +70,8 @@ public final class QueuesController {
           + "back.") @Nullable Boolean paused,
       @Schema(description = "Has no effect: use the query parameter. A client can send a description's value "
           + "back.") @Nullable Boolean shareGroup,
+      @Schema(description = "For restores: if false, retention does not wait for a queue that the request creates "
+          + "with the query parameter `share_group`.") @Nullable Boolean holdsRetention,
       @Schema(description = QueueFields.REQUEST_OWNER) @Nullable String owner){
     QueueSettings settings(List<Long> waits) {
       return new QueueSettings((int) QueueFields.leaseMs(leaseMs, 30_000),
@@ -105,6 +107,8 @@ public final class QueuesController {
           description = "True while the queue leases no records." + QueueFields.FROM_LEVEL_4) @Nullable Boolean paused,
       @JsonInclude(JsonInclude.Include.NON_DEFAULT) @Schema(
           description = "True if the queue was created for a share group.") boolean shareGroup,
+      @JsonInclude(JsonInclude.Include.NON_NULL) @Schema(description = "False if retention and compaction do not wait "
+          + "for the queue, and otherwise absent. A `PUT` makes them wait.") @Nullable Boolean holdsRetention,
       @JsonInclude(JsonInclude.Include.NON_NULL) @Schema(description = QueueFields.OWNER) @Nullable String owner,
       @JsonInclude(JsonInclude.Include.NON_DEFAULT) @Schema(description = QueueFields.NEEDS_OWNER) boolean needsOwner,
       @JsonInclude(JsonInclude.Include.NON_NULL) @Schema(
@@ -136,7 +140,8 @@ public final class QueuesController {
           settings.maxInFlight(), QueueFields.fromLevel4(described, QueueFields.ordering(settings)),
           QueueFields.fromLevel4(described, Optional.ofNullable(settings.filter())),
           QueueFields.fromLevel4(described, queue.pausedNow()),
-          queue.ofShareGroup(), described.owner(), described.needsOwner(), described.blockedReason(),
+          queue.ofShareGroup(), queue.holdsRetention() ? null : false,
+          described.owner(), described.needsOwner(), described.blockedReason(),
           QueueBodies.Counts.of(status), QueueBodies.Backlog.of(status), described.deadLetterError(),
           status == null ? null : status.readError(),
           status == null ? List.of() : status.unavailable(),
@@ -171,8 +176,9 @@ public final class QueuesController {
     List<Long> waits =
         RetryFields.schedule(body.retryDelayMs(), body.retryMs(), () -> queues.retryDelaysMs(queue, topic),
             warnings::add);
-    QueueAdmin.Put put =
-        queues.put(queue, topic, QueueFields.start("start", body.start()), body.settings(waits), null, shareGroup);
+    boolean holds = !Boolean.FALSE.equals(body.holdsRetention());
+    QueueAdmin.Put put = queues.put(queue, topic, QueueFields.start("start", body.start()), body.settings(waits), null,
+        shareGroup, holds);
     warnings.addAll(QueueResponses.removedSettings(put, body.ordering() != null, body.filter() != null, false));
     if (body.paused() != null && body.paused() != put.description().found().queue().pausedNow()) {
       warnings.add("'paused' is ignored. To change it, use the queue's endpoints 'pause' and 'resume'.");
@@ -180,6 +186,10 @@ public final class QueuesController {
     if (body.shareGroup() != null && body.shareGroup() != put.description().found().queue().ofShareGroup()) {
       warnings.add("'share_group' in the body is ignored. To set it, create the queue with the query parameter "
           + "'share_group'.");
+    }
+    if (!holds && put.description().found().queue().holdsRetention()) {
+      warnings.add("'holds_retention' is ignored, so retention waits for this queue. The field applies only to a new "
+          + "queue with the query parameter 'share_group', from metadata level 5.");
     }
     return QueueResponses.saved(put, body.owner(), warnings).body(QueueResource.of(put.description()));
   }
