@@ -3,6 +3,7 @@ package io.ottla.broker.queue;
 import io.ottla.common.metadata.MetadataImage;
 import io.ottla.common.metadata.MetadataLevel;
 import io.ottla.common.metadata.TopicImage;
+import io.ottla.common.metadata.queue.QueueDefinition;
 import io.ottla.common.metadata.settings.TopicSettings;
 
 /**
@@ -28,6 +29,12 @@ record RecordLifetime(long retentionMs, long compactionMs, boolean cutByMaxLag) 
     long compactionMs = Math.max(settings.minCompactionLagMs(), Math.min(heldMs, settings.maxCompactionLagMs()));
     return new RecordLifetime(retentionMs, compactionMs,
         settings.maxCompactionLagMs() != UNLIMITED && settings.maxCompactionLagMs() <= heldMs);
+  }
+
+  /** Returns the age at which retention or compaction may first remove an unsettled record of a queue. */
+  static long shortestMs(MetadataImage image, QueueDefinition queue) {
+    return image.topic(queue.topicId()).map(topic -> of(image, topic, queue.holdsRetention()))
+        .map(lifetime -> Math.min(lifetime.retentionMs(), lifetime.compactionMs())).orElse(0L);
   }
 
   /** Returns the effective grace period. Below metadata level 4, not every broker would respect one. */

@@ -7,12 +7,13 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.ottla.broker.queue.core.Checkpoint;
 import io.ottla.broker.queue.core.Copies;
+import io.ottla.broker.queue.core.DeliverAt;
 import io.ottla.broker.queue.core.LetterPosition;
 import io.ottla.broker.queue.core.LetterSigner;
 import io.ottla.broker.queue.core.Message;
 import io.ottla.broker.queue.core.QueueRules;
-import io.ottla.broker.queue.core.Settlement;
 import io.ottla.broker.queue.core.QueueState;
+import io.ottla.broker.queue.core.Settlement;
 import io.ottla.broker.queue.webhook.WebhookSender;
 import io.ottla.broker.records.produce.ProduceCommand;
 import io.ottla.broker.records.produce.RecordResult;
@@ -144,8 +145,21 @@ class CheckpointTest {
     source.settle(source.receive(), RELEASE, QueueSettings.MAX_DELAY_MS * 11 / 10);
     backUpAndRestore();
     assertThat(target.receive()).isEmpty();
-    target.broker.timeMs += QueueSettings.MAX_DELAY_MS;
+    target.broker.timeMs += QueueSettings.MAX_DELAY_MS * 11 / 10;
     assertThat(target.drain(ACK)).containsExactly("retry");
+  }
+
+  @Test
+  void aDelayOfWeeksIsRestoredWhole() {
+    long dueMs = source.broker.timeMs + 4 * QueueSettings.MAX_DELAY_MS;
+    source.broker.configure("retention.ms", "-1");
+    source.topics.append(0, DeliverAt.header(dueMs));
+    assertThat(source.receive()).isEmpty();
+    backUpAndRestore();
+    target.broker.timeMs = dueMs - 1;
+    assertThat(target.receive()).isEmpty();
+    target.broker.timeMs = dueMs;
+    assertThat(target.receive()).hasSize(1);
   }
 
   @Test

@@ -2,7 +2,6 @@ package io.ottla.broker.queue.core;
 
 import com.fasterxml.jackson.annotation.JsonInclude;
 import io.ottla.broker.coordinator.core.Now;
-import io.ottla.common.metadata.queue.QueueSettings;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Comparator;
@@ -134,10 +133,8 @@ public record Checkpoint(@Nullable List<Long> nextOffsets, List<Unsettled> unset
         if (!state.mayGrow()) {
           return i;
         }
-        // Jitter can lengthen the wait of a retry beyond the limit at which a new record is dead.
-        long dueAtMs = record.dueAtMs() <= DeliverAt.latest(state.definition().settings(), now.epochMs())
-            ? record.dueAtMs()
-            : now.epochMs() + QueueSettings.MAX_DELAY_MS;
+        // The source has accepted the delay, and a shorter one would deliver the record early.
+        long dueAtMs = Math.min(record.dueAtMs(), now.epochMs() + DeliverAt.HORIZON_MS);
         state.partition(record.partition()).addUnsettled(record.offset(), dueAtMs, record.letter(), now);
       }
     }

@@ -11,8 +11,9 @@ import java.util.List;
 /** The record header that delays a record for queues and subscriptions: a time in a format of {@link Timestamps}. */
 public final class DeliverAt {
   public static final String HEADER = "ottla-deliver-at";
-  /** The reason in the dead letter of a record whose time is after {@link #latest}. */
-  static final String TOO_LATE = "The time in " + HEADER + " is too far ahead: the longest delay is 7 days.";
+  /** The reason in the dead letter of a record that {@linkplain #isTooLate cannot wait} for its time. */
+  static final String TOO_LATE = "The time in " + HEADER + " is more than 7 days ahead, and the topic does not keep "
+      + "the record until then.";
   /** A time more than 1,000 years ahead has the wrong unit. An earlier one may be meant to park a record. */
   static final long HORIZON_MS = Duration.ofDays(365_250).toMillis();
   /** A number with this many digits has microseconds or a smaller unit, and {@link Timestamps} rejects it. */
@@ -49,11 +50,16 @@ public final class DeliverAt {
   }
 
   /**
-   * Returns the latest time that a record may wait for. The clock of the broker that accepted it may be ahead. Without
-   * a dead-letter topic, a dead record is dropped, so such a queue also honors a longer delay that may be intended.
+   * Returns whether a new record is dead instead of waiting for its time. Beyond the longest delay that the REST API
+   * accepts, on a broker whose clock may be ahead, a record waits only if its topic keeps it. Without a dead-letter
+   * topic, a dead record is dropped, so such a queue honors every delay that may be intended.
    */
-  static long latest(QueueSettings settings, long nowMs) {
-    return nowMs + (settings.deadLetterTopic() == null ? HORIZON_MS
-        : QueueSettings.MAX_DELAY_MS + QueueRules.CLOCK_TOLERANCE_MS);
+  static boolean isTooLate(QueueState queue, long deliverAtMs, long timestampMs, long nowMs) {
+    if (deliverAtMs <= nowMs + QueueSettings.MAX_DELAY_MS + QueueRules.CLOCK_TOLERANCE_MS) {
+      return false;
+    }
+    long ageWhenDueMs = deliverAtMs - (timestampMs < 0 ? nowMs : Math.min(timestampMs, nowMs));
+    return deliverAtMs > nowMs + HORIZON_MS
+        || (queue.definition().settings().deadLetterTopic() != null && ageWhenDueMs > queue.recordLifetimeMs());
   }
 }

@@ -37,7 +37,8 @@ final class Intake {
         countPassed(partition, record.offset(), true, misses, removed);
         misses = 0;
         long key = queue.order().isEnabled() ? KeyOrder.hash(record.key()) : KeyOrder.UNKNOWN;
-        Entry entry = partition.admit(record.offset(), DeliverAt.of(record.headers()), null, key, now);
+        Entry entry =
+            partition.admit(record.offset(), record.timestamp(), DeliverAt.of(record.headers()), null, key, now);
         if (passes(partition, entry, results, now)) {
           cache.offer(entry, record);
         }

@@ -166,11 +166,11 @@ public final class QueuePartition {
 
   /** Starts to track the next record of the partition. The offsets between {@link #next} and it have no records. */
   Entry admit(long offset, long deliverAtMs, Now now) {
-    return admit(offset, deliverAtMs, null, KeyOrder.UNKNOWN, now);
+    return admit(offset, -1, deliverAtMs, null, KeyOrder.UNKNOWN, now);
   }
 
   /** @param letter a complete copy of the record, or null */
-  Entry admit(long offset, long deliverAtMs, @Nullable LetterPosition letter, long key, Now now) {
+  Entry admit(long offset, long timestampMs, long deliverAtMs, @Nullable LetterPosition letter, long key, Now now) {
     if (offset < next) {
       throw new IllegalStateException("offset " + offset + " was admitted before; the next offset is " + next);
     }
@@ -178,7 +178,12 @@ public final class QueuePartition {
     Entry entry = new Entry(offset);
     entry.letter = letter;
     queue.order().placeLast(entry, number, key);
-    track(entry, deliverAtMs, now);
+    entry.untilMs = deliverAtMs;
+    if (DeliverAt.isTooLate(queue, deliverAtMs, timestampMs, now.epochMs())) {
+      deliveries.dieUndelivered(entry, now);
+    } else {
+      track(entry, now);
+    }
     return entry;
   }
 
@@ -193,16 +198,12 @@ public final class QueuePartition {
     Entry entry = new Entry(offset);
     entry.letter = letter;
     queue.order().placeAfter(null, entry, number, KeyOrder.UNKNOWN);
-    track(entry, deliverAtMs, now);
+    entry.untilMs = deliverAtMs;
+    track(entry, now);
   }
 
-  private void track(Entry entry, long deliverAtMs, Now now) {
-    entry.untilMs = deliverAtMs;
-    if (deliverAtMs > DeliverAt.latest(queue.definition().settings(), now.epochMs())) {
-      deliveries.dieUndelivered(entry, now);
-    } else {
-      link(entry, queue.rules().isDue(deliverAtMs, now) ? Entry.State.AVAILABLE : Entry.State.DELAYED);
-    }
+  private void track(Entry entry, Now now) {
+    link(entry, queue.rules().isDue(entry.untilMs, now) ? Entry.State.AVAILABLE : Entry.State.DELAYED);
   }
 
   /** Settles the offsets from {@link #next} up to this one, which have no records. */

@@ -17,6 +17,7 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.UUID;
 import java.util.function.IntSupplier;
+import java.util.function.ToLongFunction;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -31,6 +32,7 @@ public final class QueueState {
   private final QueueMemory memory;
   private final QueueRules rules;
   private final IntSupplier level;
+  private final ToLongFunction<QueueDefinition> lifetimeMs;
   private final NavigableMap<Integer, QueuePartition> partitions = new TreeMap<>();
   /** The partitions that may have entries. */
   private final NavigableMap<Integer, QueuePartition> active = new TreeMap<>();
@@ -56,12 +58,24 @@ public final class QueueState {
   private long newLosses;
   private boolean deliverable;
 
-  /** @param level returns the metadata level, which determines the stored format */
+  /** Creates the state of a queue whose topic can remove a record at any time. */
   public QueueState(QueueDefinition definition, QueueMemory memory, QueueRules rules, IntSupplier level) {
+    this(definition, memory, rules, level, _ -> 0);
+  }
+
+  /**
+   * Creates an empty state.
+   *
+   * @param level returns the metadata level, which determines the stored format
+   * @param lifetimeMs returns the age up to which the topic keeps a queue's unsettled records
+   */
+  public QueueState(QueueDefinition definition, QueueMemory memory, QueueRules rules, IntSupplier level,
+      ToLongFunction<QueueDefinition> lifetimeMs) {
     this.definition = definition;
     this.memory = memory;
     this.rules = rules;
     this.level = level;
+    this.lifetimeMs = lifetimeMs;
     this.order = new KeyOrder(this, definition.settings().ordered());
   }
 
@@ -433,6 +447,10 @@ public final class QueueState {
 
   int level() {
     return level.getAsInt();
+  }
+
+  long recordLifetimeMs() {
+    return lifetimeMs.applyAsLong(definition);
   }
 
   boolean storesLosses() {

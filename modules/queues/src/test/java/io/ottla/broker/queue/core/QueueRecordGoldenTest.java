@@ -75,9 +75,9 @@ class QueueRecordGoldenTest {
     assertThat(restarted(stored(golden, "restarted ", restarted.takeChanges())).takeChanges()).isEmpty();
     stored(golden, "restarted tombstone ", restarted.tombstones());
     QueueState ordered = ordered(List.of());
-    ordered.partition(NUMBER).admit(33, 0, null, KeyOrder.hash(new byte[] {'a'}), NOW);
-    ordered.partition(NUMBER).admit(34, 0, new LetterPosition(1, 2), KeyOrder.hash(new byte[] {'a'}), NOW);
-    ordered.partition(NUMBER).admit(35, 0, null, KeyOrder.hash(null), NOW);
+    ordered.partition(NUMBER).admit(33, -1, 0, null, KeyOrder.hash(new byte[] {'a'}), NOW);
+    ordered.partition(NUMBER).admit(34, -1, 0, new LetterPosition(1, 2), KeyOrder.hash(new byte[] {'a'}), NOW);
+    ordered.partition(NUMBER).admit(35, -1, 0, null, KeyOrder.hash(null), NOW);
     ordered.partition(NUMBER).admit(36, 0, NOW);
     assertThat(ordered(stored(golden, "ordered ", ordered.takeChanges())).partition(NUMBER).entriesFrom(0))
         .extracting(Entry::key)
