@@ -110,6 +110,21 @@ test('the list requests one page at a time, and hides internal topics', async (t
   );
 });
 
+test('adding partitions to the topic of an ordered queue needs a confirmation', async (t) => {
+  const topic = await createTopic(t, 'ordered', 2);
+  const queue = uniqueName('steps');
+  await api('PUT', `/queues/${queue}`, { topic, ordering: 'key' });
+
+  const page = await openConsole(t, `topics/${topic}`);
+  await button(page, 'Add partitions').click();
+  const dialog = page.getByRole('dialog');
+  await dialog.getByText(`${queue} can deliver its records out of order`).waitFor();
+  assert.ok(await button(dialog, 'Add partitions').isDisabled());
+  await dialog.getByLabel(`Type ${topic} to confirm`).fill(topic);
+  await button(dialog, 'Add partitions').click();
+  await eventually(async () => assert.equal((await v3('GET', `/topics/${topic}`)).partitions_count, 3));
+});
+
 test('the summary shows readers, settings and the schema as text; a topic grows and is cloned', async (t) => {
   const topic = await createTopic(t, 'payments', 2, { configs: [{ name: 'retention.ms', value: '259200000' }] });
   const group = `<img src=x onerror=alert(1)> ${uniqueName('billing')}`;

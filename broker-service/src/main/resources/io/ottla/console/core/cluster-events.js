@@ -4,7 +4,7 @@ import { pause, serverEvents } from './sse.js';
  * A change in the cluster. After `reset`, events may have been missed, so a page must load its data again.
  *
  * @typedef {object} ClusterEvent
- * @property {string} type `topic`, `partition`, `broker`, `quorum` or `reset`
+ * @property {string} type `topic`, `partition`, `key_order`, `broker`, `quorum` or `reset`
  * @property {any} data
  * @property {number} at the time of arrival
  */

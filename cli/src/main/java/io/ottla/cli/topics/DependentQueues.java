@@ -9,7 +9,7 @@ import io.ottla.cli.terminal.CommandFailure;
 import java.util.ArrayList;
 import java.util.List;
 
-/** Describes how the deletion of a topic affects the queues and subscriptions that the user may describe. */
+/** Describes how a change of a topic affects the queues and subscriptions that the user may describe. */
 final class DependentQueues {
   private static final int MAX_NAMES = 20;
 
@@ -41,6 +41,23 @@ final class DependentQueues {
     return (deleted.isEmpty() ? "" : " It also deletes " + names(deleted) + ".")
         + (stopped.isEmpty() ? ""
             : " Without this dead-letter topic, dead records stay pending and can stop " + names(stopped) + ".");
+  }
+
+  /** Returns the prompt for adding partitions, or an empty string if the topic has no ordered queue. */
+  static String describeReordering(ClusterClient client, String topic) {
+    List<String> ordered = new ArrayList<>();
+    for (QueueClient.Kind kind : QueueClient.Kind.values()) {
+      Reply reply = client.read("/" + kind.plural(), ClusterClient.JSON);
+      if (reply.ok()) { // otherwise, the broker's warning follows the change
+        reply.json().path(kind.plural()).valueStream()
+            .filter(queue -> topic.equals(queue.path("topic").textValue())
+                && queue.path(QueueClient.ORDERING).asText().equals("key"))
+            .forEach(queue -> ordered.add(kind.label() + " " + QueueAddress.printable(queue.path("name").asText())));
+      }
+    }
+    return ordered.isEmpty() ? ""
+        : "Keys will map to other partitions, so " + names(ordered) + " can deliver a key's new records before its "
+            + "older ones. Stop the producers and drain the backlog first.";
   }
 
   private static String names(List<String> all) {

@@ -217,6 +217,9 @@ public final class TopicsCommand extends CommandGroup {
     private ConfigChanges changes = new ConfigChanges();
     @Option(names = "--json", description = "Print the changes as JSON.")
     private boolean json;
+    @Option(names = {"-y", "--yes"},
+        description = "On a terminal, do not prompt before adding partitions to the topic of an ordered queue.")
+    private boolean yes;
 
     @Override
     public Integer call() {
@@ -227,6 +230,12 @@ public final class TopicsCommand extends CommandGroup {
       if (changes.isDryRun() && partitions != null) {
         throw new CommandFailure(ExitCode.USAGE, "--dry-run applies only to settings and cannot be combined with "
             + "--partitions");
+      }
+      if (partitions != null && !yes && console().terminals().in() && console().terminals().err()) {
+        String reordering = DependentQueues.describeReordering(client(), topic);
+        if (!reordering.isEmpty()) {
+          Confirmation.require(console(), topic, "not changing " + topic, reordering);
+        }
       }
       Maintenance maintenance = new Maintenance(client());
       if (settings) {

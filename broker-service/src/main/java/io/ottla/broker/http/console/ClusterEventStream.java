@@ -81,6 +81,7 @@ final class ClusterEventStream extends EventWriter {
     String name = switch (event) {
       case ClusterEvent.TopicChanged _ -> "topic";
       case PartitionSummary _ -> "partition";
+      case ClusterEvent.KeysRemapped _ -> "key_order";
       case ClusterEvent.BrokerChanged _ -> "broker";
       case ClusterEvent.QuorumChanged _ -> "quorum";
       case ClusterEvent.Reset _ -> "reset";

@@ -80,8 +80,8 @@ public final class EventsController {
   @Parameter(name = "lastEventId", in = ParameterIn.QUERY,
       description = "Like `last_event_id`, over which it takes precedence.",
       schema = @Schema(implementation = String.class))
-  @ApiResponse(responseCode = "200", description = "The events `topic`, `partition`, `broker`, `quorum`, `reset` and "
-      + "`failure`.", content = @Content(mediaType = TailType.SSE, schema = @Schema(type = "string")))
+  @ApiResponse(responseCode = "200", description = "The events `topic`, `partition`, `key_order`, `broker`, `quorum`, "
+      + "`reset` and `failure`.", content = @Content(mediaType = TailType.SSE, schema = @Schema(type = "string")))
   @GetMapping(TailType.CLUSTER_EVENTS)
   void events(RequestContext opening, HttpServletRequest request, HttpServletResponse response) throws IOException {
     int keepAliveMs = QueryParameters.number(request, "keepalive", 15_000, 1_000, 60_000);

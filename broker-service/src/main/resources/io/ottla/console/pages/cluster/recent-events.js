@@ -1,7 +1,7 @@
 // The list of recent events on the overview.
 import { html } from 'lit';
 import { path } from '../../core/api.js';
-import { plural } from '../../core/format.js';
+import { plural, visible } from '../../core/format.js';
 import { time } from '../../ui/parts.js';
 
 /**
@@ -13,6 +13,7 @@ import { time } from '../../ui/parts.js';
  * @property {{name: string, deleted: boolean} | null} topic
  * @property {import('../../ui/partition-map.js').Partition | null} partition
  * @property {number} partitions
+ * @property {string} [ordered_queue]
  */
 
 const MAX_LINES = 20;
@@ -27,10 +28,13 @@ function partitionLine({ topic, partition, leader, isr }) {
 }
 
 /** @param {Change} change */
-function line({ broker, topic, partition, partitions }) {
+function line({ broker, topic, partition, partitions, ordered_queue: queue }) {
   if (broker) {
     const change = BROKER_CHANGES[broker.state] ?? 'was unregistered';
     return html`<a href="brokers/${broker.broker_id}">Broker ${broker.broker_id}</a> ${change}`;
+  }
+  if (topic && queue) {
+    return `Topic ${topic.name} got more partitions, so ${visible(queue)} can deliver a key's records out of order`;
   }
   if (topic) {
     return topic.deleted

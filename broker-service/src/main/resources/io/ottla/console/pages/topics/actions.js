@@ -8,17 +8,31 @@ import { callout, field } from '../../ui/parts.js';
 
 const MAX_NAMED_READERS = 5;
 
-/** @param {import('./topic-page.js').Topic} topic */
-export function addPartitions({ topic_name: name, partitions_count: current }) {
+/** @param {string[]} names */
+function listed(names) {
+  const shown = names.slice(0, MAX_NAMED_READERS).map((one) => visible(one));
+  return shown.join(', ') + (names.length > shown.length ? ` and ${names.length - shown.length} more` : '');
+}
+
+/**
+ * @param {import('./topic-page.js').Topic} topic
+ * @param {string[]} ordered the names of the topic's ordered queues and subscriptions
+ */
+export function addPartitions({ topic_name: name, partitions_count: current }, ordered) {
+  const effect =
+    ordered.length > 0
+      ? `${listed(ordered)} can deliver its records out of order. Stop the producers and drain the backlog first.`
+      : 'its new records can be consumed before its older ones.';
   return act({
     title: `Add partitions to ${name}`,
     submit: 'Add partitions',
+    confirm: ordered.length > 0 ? name : undefined,
     form: () => html`${field(
       'New number of partitions',
       html`<input name="partitions" type="number" min=${current + 1} value=${current + 1} required />`,
       `The topic has ${plural(current, 'partition')}. The number cannot be reduced later.`,
     )}
-    ${callout('warn', 'A key may then map to a different partition, so its new records can be consumed before its older ones.')}`,
+    ${callout('warn', `A key may then map to a different partition, so ${effect}`)}`,
     call: (values) => ({
       method: 'PATCH',
       path: v3(path`/topics/${name}`),
@@ -35,8 +49,7 @@ export function addPartitions({ topic_name: name, partitions_count: current }) {
  * @param {import('./readers.js').Reader[]} readers
  */
 export function deleteTopic(name, records, readers) {
-  const named = readers.slice(0, MAX_NAMED_READERS).map((one) => visible(one.name));
-  const more = readers.length > named.length ? ` and ${readers.length - named.length} more` : '';
+  const named = readers.map((one) => one.name);
   return act({
     title: `Delete ${name}`,
     submit: 'Delete topic',
@@ -46,7 +59,7 @@ export function deleteTopic(name, records, readers) {
         'bad',
         html`This permanently deletes the topic with its settings and
         ${records === undefined ? 'all its records' : plural(records, 'record')}.
-        ${named.length > 0 ? `The topic is read by ${named.join(', ')}${more}.` : nothing}`,
+        ${named.length > 0 ? `The topic is read by ${listed(named)}.` : nothing}`,
       ),
     call: () => ({ method: 'DELETE', path: v3(path`/topics/${name}`) }),
     done: () => `Deleted the topic ${name}.`,

@@ -34,6 +34,18 @@ async function queues(topic, collection, signal) {
 }
 
 /**
+ * Returns the names of a topic's ordered queues and subscriptions, as far as they can be listed.
+ *
+ * @param {string} topic
+ */
+export async function orderedQueues(topic) {
+  const lists = await Promise.allSettled(['queues', 'subscriptions'].map(async (one) => (await get(`/${one}`))[one]));
+  /** @type {import('../queues/kinds.js').Queue[]} */
+  const all = lists.flatMap((list) => (list.status === 'fulfilled' ? list.value : []));
+  return all.filter((one) => one.topic === topic && one.ordering === 'key').map((one) => one.name);
+}
+
+/**
  * @param {string} topic
  * @param {string} name
  * @param {AbortSignal} signal

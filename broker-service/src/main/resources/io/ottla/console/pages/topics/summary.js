@@ -12,7 +12,7 @@ import { indent, tokenize } from '../messages/json.js';
 import { addPartitions, deleteTopic, removeSchema, setSchema } from './actions.js';
 import { createTopic } from './create.js';
 import { heldBack, heldBackNotice } from './held-back.js';
-import { ReaderSearch } from './readers.js';
+import { orderedQueues, ReaderSearch } from './readers.js';
 import { isOwn, loadSettings, readable, settingValue } from './settings.js';
 import { localBytes, usesBucket } from './sizes.js';
 import { TopicPage } from './topic-page.js';
@@ -82,6 +82,7 @@ const READER_COLUMNS = [
 ];
 
 export default class SummaryPage extends TopicPage {
+  #listingQueues = false;
   #search = new ReaderSearch();
   #readers = new Query(this, (signal) => this.#search.load(this.topic, signal), { pollMs: POLL_MS });
   #settings = new Query(this, (signal) => loadSettings(this.topic, signal), { pollMs: POLL_MS });
@@ -95,7 +96,13 @@ export default class SummaryPage extends TopicPage {
 
   /** @param {import('./topic-page.js').Topic} topic */
   async #grow(topic) {
-    if (await addPartitions(topic)) {
+    if (this.#listingQueues) {
+      return; // A second click must not open a second dialog.
+    }
+    this.#listingQueues = true;
+    const ordered = await orderedQueues(topic.topic_name);
+    this.#listingQueues = false;
+    if (this.isConnected && (await addPartitions(topic, ordered))) {
       this.description.refresh();
       this.#replicas.refresh();
     }

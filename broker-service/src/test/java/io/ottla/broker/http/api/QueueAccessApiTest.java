@@ -14,6 +14,7 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.ottla.common.metadata.MetadataLevel;
 import io.ottla.common.metadata.MetadataRecord;
+import io.ottla.common.metadata.TopicImage;
 import io.ottla.common.metadata.queue.DeadLetterSecret;
 import io.ottla.common.metadata.queue.QueueImage;
 import io.ottla.common.record.Record;
@@ -312,5 +313,25 @@ class QueueAccessApiTest {
     }
     assertThat(json(as("admin", "POST /queues/jobs/receive?timeout=30000", "")).at("/0/delivery_count").asInt())
         .isEqualTo(1);
+  }
+
+  @Test
+  void addedPartitionsNameAnOrderedQueueOnlyToClientsThatMayDescribeIt() throws Exception {
+    createQueues();
+    server.cluster.change(List.of(new MetadataRecord.FeatureLevel(MetadataLevel.FEATURE, MetadataLevel.RELEASE_0_3)));
+    grant(Stream.of("ALTER:TOPIC:work"));
+    String grow = "PATCH /v3/clusters/c1/topics/work";
+    String body = "{\"partitions_count\":2}";
+    assertThat(as("admin", grow, body).headers().allValues("Warning")).isEmpty();
+
+    json(as("admin", "PUT /queues/jobs", "{\"topic\":\"work\",\"ordering\":\"key\"}"));
+    assertThat(as("admin", grow, body).headers().allValues("Warning")).singleElement().asString()
+        .contains("so queue jobs can deliver a key's new records before");
+    assertThat(as("bob", grow, body).headers().allValues("Warning")).singleElement().asString().doesNotContain("jobs");
+
+    TopicImage work = server.cluster.image().topic("work").orElseThrow();
+    server.cluster.change(List.of(new MetadataRecord.PartitionRecord(work.id(), 1, work.partitions().getFirst())));
+    assertThat(json(as("admin", "GET /ottla/v1/history", "")).findValuesAsText("ordered_queue")).containsOnly("jobs");
+    assertThat(json(as("bob", "GET /ottla/v1/history", "")).findValuesAsText("ordered_queue")).isEmpty();
   }
 }

@@ -24,6 +24,11 @@ public final class QueuesByTopic {
     return byTopic.getOrDefault(topicId, List.of());
   }
 
+  /** Returns the queues that deliver a topic's records in the order of their keys. */
+  public List<QueueDefinition> orderedOf(UUID topicId) {
+    return of(topicId).stream().filter(queue -> queue.settings().ordered()).toList();
+  }
+
   /** Returns the queues that copy their dead records to a topic. */
   public List<QueueDefinition> withDeadLetterTopic(String topic) {
     return byDeadLetterTopic.getOrDefault(topic, List.of());

@@ -29,8 +29,8 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Warns the client of one request that its change of a topic makes queues lose records. An instance must be created
- * before the change. A warning names only the queues that the client may describe. Methods block.
+ * Warns the client of one request that its change of a topic makes queues lose or reorder records. An instance must
+ * be created before the change. A warning names only the queues that the client may describe. Methods block.
  */
 public final class TopicChangeWarnings {
   private static final int MAX_NAMES = 5;
@@ -65,6 +65,14 @@ public final class TopicChangeWarnings {
           + "deliveries stop when they reach max_in_flight. Create the topic again, or change dead_letter_topic.");
     }
     return warnings;
+  }
+
+  /** Returns the warnings for a topic that has got more partitions. */
+  public List<String> ofAddedPartitions(TopicImage topic) {
+    List<QueueDefinition> ordered = cluster.image().queuesByTopic().orderedOf(topic.id());
+    return ordered.isEmpty() ? List.of()
+        : List.of("Keys can now map to other partitions, so " + names(ordered) + " can deliver a key's new records "
+            + "before its older ones. To keep the order, stop the producers until the older records are settled.");
   }
 
   /**

@@ -1,6 +1,7 @@
 package io.ottla.broker.admin.monitor;
 
 import io.ottla.broker.catalog.MetadataListener;
+import io.ottla.common.id.TopicIdPartition;
 import io.ottla.common.metadata.ConfigResource;
 import io.ottla.common.metadata.MetadataDelta;
 import io.ottla.common.metadata.MetadataImage;
@@ -10,6 +11,7 @@ import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Set;
 import java.util.function.LongSupplier;
+import java.util.stream.Stream;
 
 /** A ring buffer of the events of the latest metadata entries, from which all event streams read. Thread-safe. */
 public final class ChangeLog implements MetadataListener {
@@ -69,7 +71,16 @@ public final class ChangeLog implements MetadataListener {
     }
     delta.changedPartitions().forEach((id, state) -> image.topic(id.topicId())
         .ifPresent(topic -> found.add(PartitionSummary.of(topic.name(), id.partition(), state))));
+    delta.changedPartitions().keySet().stream().flatMap(id -> remappedKeys(delta, id)).limit(MAX_CHANGES_PER_ENTRY)
+        .forEach(found::add);
     return List.copyOf(found);
+  }
+
+  /** Returns an event for each ordered queue if the partition is the first that was added to an existing topic. */
+  private static Stream<ClusterEvent.KeysRemapped> remappedKeys(MetadataDelta delta, TopicIdPartition id) {
+    return delta.before().topic(id.topicId()).filter(topic -> topic.partitions().size() == id.partition()).stream()
+        .flatMap(topic -> delta.image().queuesByTopic().orderedOf(topic.id()).stream()
+            .map(queue -> new ClusterEvent.KeysRemapped(topic.name(), queue.name())));
   }
 
   private synchronized void add(Change change) {

@@ -5,9 +5,12 @@ import org.jspecify.annotations.Nullable;
 
 /** A change in the cluster. An event has the whole new state of its subject, so it may be applied more than once. */
 public sealed interface ClusterEvent permits ClusterEvent.TopicChanged, PartitionSummary, ClusterEvent.BrokerChanged,
-    ClusterEvent.QuorumChanged, ClusterEvent.Reset {
+    ClusterEvent.KeysRemapped, ClusterEvent.QuorumChanged, ClusterEvent.Reset {
   /** A topic was created or deleted, or its settings or its schema have changed. */
   record TopicChanged(String name, boolean deleted) implements ClusterEvent {}
+
+  /** The topic of an ordered queue or subscription has got more partitions, so a key's records can be reordered. */
+  record KeysRemapped(String topic, String queue) implements ClusterEvent {}
 
   record BrokerChanged(int brokerId, ServiceState state) implements ClusterEvent {}
 

@@ -62,6 +62,8 @@ public final class EventFeed {
     return switch (event) {
       case ClusterEvent.TopicChanged topic -> cluster.allows(AclOperation.DESCRIBE, topic.name());
       case PartitionSummary partition -> cluster.allows(AclOperation.DESCRIBE, partition.topic());
+      case ClusterEvent.KeysRemapped keys -> cluster.allows(AclOperation.DESCRIBE, keys.topic())
+          && cluster.allowsOnGroup(AclOperation.DESCRIBE, keys.queue());
       case ClusterEvent.BrokerChanged _ -> cluster.allowsOnCluster(AclOperation.DESCRIBE);
       case QuorumChanged _ -> cluster.allowsOnCluster(AclOperation.DESCRIBE);
       case ClusterEvent.Reset _ -> true;

@@ -1,5 +1,6 @@
 package io.ottla.broker.admin.monitor;
 
+import com.fasterxml.jackson.annotation.JsonInclude;
 import io.ottla.broker.admin.AuthorizedAdmin;
 import io.ottla.broker.admin.monitor.ClusterEvent.BrokerChanged;
 import io.ottla.broker.admin.monitor.ClusterEvent.TopicChanged;
@@ -25,9 +26,11 @@ public final class RecentChanges {
    *
    * @param partition the latest state of one of the changed partitions
    * @param partitions the number of changed partitions
+   * @param orderedQueue an ordered queue or subscription of the topic, if the topic has got more partitions
    */
   public record RecentChange(long seenAt, @Nullable BrokerChanged broker, @Nullable TopicChanged topic,
-      @Nullable PartitionSummary partition, int partitions) {}
+      @Nullable PartitionSummary partition, int partitions,
+      @JsonInclude(JsonInclude.Include.NON_NULL) @Nullable String orderedQueue) {}
 
   private RecentChanges() {
   }
@@ -50,9 +53,11 @@ public final class RecentChanges {
     Set<ClusterEvent> all = Set.copyOf(events);
     for (ClusterEvent event : events.reversed()) {
       if (event instanceof BrokerChanged broker) {
-        found.add(new RecentChange(atMs, broker, null, null, 0));
+        found.add(new RecentChange(atMs, broker, null, null, 0, null));
       } else if (event instanceof TopicChanged topic) {
-        found.add(new RecentChange(atMs, null, topic, null, 0));
+        found.add(new RecentChange(atMs, null, topic, null, 0, null));
+      } else if (event instanceof ClusterEvent.KeysRemapped keys) {
+        found.add(new RecentChange(atMs, null, new TopicChanged(keys.topic(), false), null, 0, keys.queue()));
       } else if (event instanceof PartitionSummary partition
           && !all.contains(new TopicChanged(partition.topic(), false))) { // a new topic is one change
         addToBurst(atMs, partition);
@@ -63,10 +68,10 @@ public final class RecentChanges {
   private void addToBurst(long atMs, PartitionSummary partition) {
     if (found.isEmpty() || found.getLast().partition() == null || found.getLast().seenAt() - atMs > BURST_MS) {
       burst.clear();
-      found.add(new RecentChange(atMs, null, null, partition, 0));
+      found.add(new RecentChange(atMs, null, null, partition, 0, null));
     }
     burst.add(partition.topic() + "-" + partition.partition());
     RecentChange latest = found.removeLast();
-    found.add(new RecentChange(latest.seenAt(), null, null, latest.partition(), burst.size()));
+    found.add(new RecentChange(latest.seenAt(), null, null, latest.partition(), burst.size(), null));
   }
 }

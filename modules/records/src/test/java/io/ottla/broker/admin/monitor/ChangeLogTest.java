@@ -8,8 +8,11 @@ import io.ottla.broker.admin.monitor.ClusterEvent.TopicChanged;
 import io.ottla.common.metadata.ConfigResource;
 import io.ottla.common.metadata.MetadataDelta;
 import io.ottla.common.metadata.MetadataImage;
+import io.ottla.common.metadata.MetadataLevel;
 import io.ottla.common.metadata.MetadataRecord;
 import io.ottla.common.metadata.PartitionState;
+import io.ottla.common.metadata.queue.QueueDefinition;
+import io.ottla.common.metadata.queue.QueueSettings;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.TreeMap;
@@ -115,5 +118,22 @@ class ChangeLogTest {
     for (long id : List.of(1L, 2L, 9L)) {
       assertThat(changes.between(id, 10)).containsExactly(Change.reset(10));
     }
+  }
+
+  @Test
+  void addedPartitionsAreReportedOnceForEachOrderedQueue() {
+    apply(List.of(new MetadataRecord.FeatureLevel(MetadataLevel.FEATURE, MetadataLevel.RELEASE_0_3)));
+    apply(creation(TOPIC, "t", 1));
+    for (String name : List.of("ordered", "plain")) {
+      QueueSettings settings = new QueueSettings(1_000, 1, List.of(), null, 1).withOrdering(name.equals("ordered"));
+      apply(List.of(new MetadataRecord.QueueRecord(
+          new QueueDefinition(name, new UUID(9, image.index()), 1, TOPIC, 0, "latest", 0, List.of(), settings, null))));
+    }
+
+    assertThat(apply(creation(TOPIC, "t", 3).subList(2, 4))).hasSize(3)
+        .endsWith(new ClusterEvent.KeysRemapped("t", "ordered"));
+    assertThat(apply(
+        List.of(new MetadataRecord.PartitionChange(TOPIC, 2, null, null, null, null, null, null, -1, null, null))))
+        .hasSize(1);
   }
 }

@@ -95,10 +95,11 @@ public final class TopicsController {
   @ApiResponse(responseCode = "200", description = "The topic after the change.")
   @ApiDoc(example = "{'partitions_count':6}")
   @PatchMapping("/{topic}")
-  TopicResource grow(TopicAdmin topics, Resources at, @PathVariable String topic,
-      @Valid @RequestBody TopicRequests.Grow body) {
+  ResponseEntity<TopicResource> grow(TopicAdmin topics, TopicChangeWarnings queues, Resources at,
+      @PathVariable String topic, @Valid @RequestBody TopicRequests.Grow body) {
     TopicImage before = topics.addPartitions(topic, body.partitionsCount());
-    return resource(at, topic, false, before.partitions().getFirst().target().size(), body.partitionsCount());
+    return ResponseEntity.ok().headers(Warnings.headers(queues.ofAddedPartitions(before)))
+        .body(resource(at, topic, false, before.partitions().getFirst().target().size(), body.partitionsCount()));
   }
 
   @Operation(operationId = "deleteTopic", tags = "Topics", summary = "Delete a topic with all its records")
