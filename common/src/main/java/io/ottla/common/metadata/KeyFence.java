@@ -3,6 +3,7 @@ package io.ottla.common.metadata;
 import io.ottla.common.metadata.MetadataRecord.ConfigRecord;
 import io.ottla.common.metadata.registry.Subject;
 import io.ottla.common.metadata.settings.TopicTyping;
+import java.util.Objects;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
@@ -29,7 +30,9 @@ public record KeyFence(long metadataIndex, @Nullable String subject) {
   /** Returns the record for the entry that gives a topic a new typing, if that changes the encoding of its keys. */
   public static Optional<ConfigRecord> recordOfChange(MetadataImage image, TopicImage topic, TopicTyping next) {
     TopicTyping.Rule before = topic.typing().key();
-    return before.isTyped() == next.key().isTyped() && before.strategy() == next.key().strategy() ? Optional.empty()
+    boolean same = before.isTyped() == next.key().isTyped() && before.strategy() == next.key().strategy()
+        && Objects.equals(topic.typing().keyVersion(), next.keyVersion());
+    return same ? Optional.empty()
         : Optional.of(new ConfigRecord(ConfigResource.topic(topic.name()), SETTING, Long.toString(image.index() + 1)));
   }
 

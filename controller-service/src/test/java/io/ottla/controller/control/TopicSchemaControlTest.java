@@ -133,7 +133,7 @@ class TopicSchemaControlTest {
     assertThat(List.of(cluster.image(), throughSnapshot(cluster.image())))
         .extracting(image -> image.topic(id).orElseThrow().typing())
         .containsOnly(new TopicTyping(new Rule(Validation.ID, SubjectNameStrategy.TOPIC_NAME),
-            new Rule(Validation.FULL, SubjectNameStrategy.RECORD_NAME)));
+            new Rule(Validation.FULL, SubjectNameStrategy.RECORD_NAME), null));
     assertThat(ClusterConfigs.isDynamic("value.schema.validation")).isFalse();
   }
 

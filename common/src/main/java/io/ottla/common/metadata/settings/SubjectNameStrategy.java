@@ -8,6 +8,15 @@ public enum SubjectNameStrategy {
   RECORD_NAME,
   TOPIC_RECORD_NAME;
 
+  /** Returns the name of the class that implements this strategy in Confluent's serializers. */
+  String confluentClass() {
+    return "io.confluent.kafka.serializers.subject." + switch (this) {
+      case TOPIC_NAME -> "TopicNameStrategy";
+      case RECORD_NAME -> "RecordNameStrategy";
+      case TOPIC_RECORD_NAME -> "TopicRecordNameStrategy";
+    };
+  }
+
   /**
    * Returns the subject, or null if this strategy needs a record name and there is none.
    *

@@ -4,19 +4,26 @@ import io.ottla.common.metadata.MetadataLevel;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
+import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The settings that bind a topic's keys and values to the schema registry. A topic is <em>typed</em> if either part is
  * validated. These settings have no cluster-wide default, which would also apply to internal topics, dead-letter topics
  * and topics with a JSON Schema.
+ *
+ * @param keyVersion the version that encodes keys in place of their subject's latest version, or null
  */
-public record TopicTyping(Rule key, Rule value) {
+public record TopicTyping(Rule key, Rule value, @Nullable Integer keyVersion) {
+  public static final String KEY_VERSION = "key.schema.version";
+  private static final String VERSION_NUMBER = "[1-9][0-9]{0,8}";
   private static final Rule NO_RULE = new Rule(Validation.NONE, SubjectNameStrategy.TOPIC_NAME);
   /** The typing of a topic that has none of the settings. */
-  public static final TopicTyping DEFAULT = new TopicTyping(NO_RULE, NO_RULE);
+  public static final TopicTyping DEFAULT = new TopicTyping(NO_RULE, NO_RULE, null);
   private static final Set<String> NAMES = definitions().stream().map(ConfigKey::name).collect(Collectors.toSet());
 
   /** How much of a key or value the broker checks. */
@@ -37,7 +44,9 @@ public record TopicTyping(Rule key, Rule value) {
 
   /** Parses the settings that are stored for a topic. A value that this version does not know counts as unset. */
   public static TopicTyping of(Map<String, String> own) {
-    TopicTyping typing = new TopicTyping(parse(own, RecordPart.KEY), parse(own, RecordPart.VALUE));
+    String version = own.getOrDefault(KEY_VERSION, "");
+    TopicTyping typing = new TopicTyping(parse(own, RecordPart.KEY), parse(own, RecordPart.VALUE),
+        version.matches(VERSION_NUMBER) ? Integer.valueOf(version) : null);
     return typing.equals(DEFAULT) ? DEFAULT : typing;
   }
 
@@ -48,8 +57,15 @@ public record TopicTyping(Rule key, Rule value) {
       default -> Boolean.parseBoolean(own.get(confluentSetting(part))) ? Validation.ID : Validation.NONE;
     };
     String strategy = own.get(strategySetting(part));
-    return new Rule(validation, Arrays.stream(SubjectNameStrategy.values()).filter(one -> one.name().equals(strategy))
-        .findFirst().orElse(SubjectNameStrategy.TOPIC_NAME));
+    String strategyClass = own.get(confluentStrategySetting(part));
+    // Tools write back the defaults that they have read, so an explicit default does not hide the other name.
+    return new Rule(validation, otherStrategy(one -> one.name().equals(strategy))
+        .or(() -> otherStrategy(one -> one.confluentClass().equals(strategyClass)))
+        .orElse(SubjectNameStrategy.TOPIC_NAME));
+  }
+
+  private static Optional<SubjectNameStrategy> otherStrategy(Predicate<SubjectNameStrategy> named) {
+    return Stream.of(SubjectNameStrategy.RECORD_NAME, SubjectNameStrategy.TOPIC_RECORD_NAME).filter(named).findFirst();
   }
 
   public Rule rule(RecordPart part) {
@@ -77,9 +93,28 @@ public record TopicTyping(Rule key, Rule value) {
     return "confluent." + validationSetting(part);
   }
 
+  private static String confluentStrategySetting(RecordPart part) {
+    return "confluent." + strategySetting(part);
+  }
+
+  private static ConfigKey confluentStrategy(RecordPart part) {
+    String name = confluentStrategySetting(part);
+    return ConfigKey.choice(name, name, SubjectNameStrategy.TOPIC_NAME.confluentClass(),
+        "Confluent's name, which applies if `" + strategySetting(part) + "` is `TOPIC_NAME`. "
+            + "Requires metadata level 5.",
+        Arrays.stream(SubjectNameStrategy.values()).map(SubjectNameStrategy::confluentClass).toArray(String[]::new));
+  }
+
   static List<ConfigKey> definitions() {
-    return Arrays.stream(RecordPart.values()).flatMap(TopicTyping::definitions)
-        .map(key -> key.since(MetadataLevel.RELEASE_0_3)).toList();
+    ConfigKey version = ConfigKey.pattern(KEY_VERSION, KEY_VERSION, "latest", "latest|" + VERSION_NUMBER,
+        "latest or a version number", "The version of their subject with which the broker encodes keys. With a number, "
+            + "a new version does not change their bytes and partitions. Requires metadata level 5.");
+    return Stream.concat(
+        Arrays.stream(RecordPart.values()).flatMap(TopicTyping::definitions)
+            .map(key -> key.since(MetadataLevel.RELEASE_0_3)),
+        Stream.of(version, confluentStrategy(RecordPart.KEY), confluentStrategy(RecordPart.VALUE))
+            .map(key -> key.since(MetadataLevel.RELEASE_0_4)))
+        .toList();
   }
 
   private static Stream<ConfigKey> definitions(RecordPart part) {
