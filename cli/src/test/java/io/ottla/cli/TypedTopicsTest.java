@@ -114,6 +114,23 @@ class TypedTopicsTest {
   }
 
   @Test
+  void aCopyKeepsTheProtobufMessageOfEachRecord() throws IOException {
+    String fields = "\"key\":null,\"value\":{},\"value_schema_id\":1,\"value_message\":";
+    List<String> lines = List.of(line(2, fields + "\"Created\""), line(3, fields + "\"Deleted\""));
+    SERVER.answer(RECORDS, "[" + String.join(",", lines) + "]");
+    assertThat(run("consume t --from-beginning").lines()).isEqualTo(lines);
+
+    String input = String.join("\n", lines);
+    String named = "&encode=value&value_schema_id=latest&value_message=";
+    SERVER.answer("/subjects/t-value/versions/latest", "{\"schemaType\":\"PROTOBUF\"}");
+    assertThat(produce(input, "--partition 0 -H a=b"))
+        .containsExactly(named + "Created - {} 1", named + "Deleted - {} 1");
+    assertThat(produce(input, "--value-message Other")).containsOnly(named + "Other - {} 0");
+    SERVER.answer("/subjects/t-value/versions/latest", "{\"schemaType\":\"AVRO\"}");
+    assertThat(produce(input, "")).containsOnly("&encode=value - {} 0");
+  }
+
+  @Test
   void produceSelectsTheEncodedPartsAndTheirSchemas() throws IOException {
     assertThat(produce("{}", "--raw")).containsExactly(" - {} 0");
     describe("key,value", 4);

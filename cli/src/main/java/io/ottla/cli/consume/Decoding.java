@@ -6,8 +6,8 @@ import org.jspecify.annotations.Nullable;
 
 /** The result of a broker's attempt to decode a key or a value. */
 sealed interface Decoding {
-  /** The key or value is JSON that was decoded with this schema. */
-  record Decoded(int schemaId) implements Decoding {}
+  /** The key or value is JSON that was decoded with this schema, and with this message if it is Protobuf. */
+  record Decoded(int schemaId, @Nullable String message) implements Decoding {}
 
   /** The key or value has its stored bytes. */
   record Failed(String error) implements Decoding {}
@@ -15,7 +15,7 @@ sealed interface Decoding {
   /** Returns the result for the {@code key} or the {@code value}, or null if the broker made no attempt. */
   static @Nullable Decoding of(JsonNode record, String part) {
     if (AutoFormat.isDecoded(record, part))
-      return new Decoded(record.path(part + "_schema_id").asInt());
+      return new Decoded(record.path(part + "_schema_id").asInt(), record.path(part + "_message").textValue());
     JsonNode error = record.path(part + "_decode_error");
     return error.isTextual() ? new Failed(error.asText()) : null;
   }

@@ -39,7 +39,9 @@ final class RecordLine {
     if (decoding == null)
       return json(field, bytes);
     return switch (decoding) {
-      case Decoding.Decoded(int id) -> concat(bytes == null ? NULL : bytes, utf8(",\"" + field + "_schema_id\":" + id));
+      case Decoding.Decoded(int id, String message) ->
+          concat(bytes == null ? NULL : bytes, utf8(",\"" + field + "_schema_id\":" + id
+              + (message == null ? "" : ",\"" + field + "_message\":" + quoted(message))));
       case Decoding.Failed(String error) ->
           concat(json(field, bytes), utf8(",\"" + field + "_decode_error\":" + quoted(error)));
     };

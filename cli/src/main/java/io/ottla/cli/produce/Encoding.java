@@ -5,6 +5,7 @@ import io.ottla.formats.json.StoredAs;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
+import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -22,8 +23,14 @@ public record Encoding(@Nullable Schema key, @Nullable Schema value) {
    *
    * @param id a schema id, {@code latest}, or an empty string
    * @param message the name of a message or record, or an empty string
+   * @param hasMessages whether the schema may be Protobuf, so that the messages that input lines name apply
    */
-  record Schema(String id, String message) {
+  record Schema(String id, String message, BooleanSupplier hasMessages) {
+    private Schema orMessage(@Nullable String ofLine) {
+      return ofLine != null && message.isEmpty() && hasMessages.getAsBoolean() ? new Schema(id, ofLine, hasMessages)
+          : this;
+    }
+
     boolean isSpecified() {
       return !id.isEmpty() || !message.isEmpty();
     }
@@ -46,7 +53,7 @@ public record Encoding(@Nullable Schema key, @Nullable Schema value) {
         || StoredAs.ignoringWhiteSpace(text, 0, text.length) != StoredAs.TEXT || isJsonNull(text))
       return input;
     return new InputRecord(input.line(), KeyBytes.JSON.of(text), input.value(), input.partition(), input.timestamp(),
-        input.headers());
+        input.headers(), input.keyMessage(), input.valueMessage());
   }
 
   private static boolean isJsonNull(byte[] text) {
@@ -82,8 +89,9 @@ public record Encoding(@Nullable Schema key, @Nullable Schema value) {
   }
 
   private Encoding of(InputRecord input) {
-    return new Encoding(key == null || isEncoded(input, "key", input.key()) ? null : key,
-        value == null || isEncoded(input, "value", input.value()) ? null : value);
+    return new Encoding(
+        key == null || isEncoded(input, "key", input.key()) ? null : key.orMessage(input.keyMessage()),
+        value == null || isEncoded(input, "value", input.value()) ? null : value.orMessage(input.valueMessage()));
   }
 
   /** JSON never starts with the byte 0, which starts the wire format. */

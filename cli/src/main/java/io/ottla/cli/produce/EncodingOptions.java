@@ -1,10 +1,13 @@
 package io.ottla.cli.produce;
 
+import io.ottla.cli.client.ClusterClient;
+import io.ottla.cli.client.Registry;
 import io.ottla.cli.client.Topics.ProduceTarget;
 import io.ottla.cli.produce.Encoding.Schema;
 import io.ottla.cli.terminal.CommandFailure;
 import io.ottla.cli.terminal.ExitCode;
 import java.util.List;
+import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Option;
 
 /** The options of {@code produce} that control how JSON is encoded with a registered schema. */
@@ -36,26 +39,28 @@ final class EncodingOptions {
     }
   }
 
-  Encoding encoding(ProduceTarget target) {
+  Encoding encoding(ClusterClient client, String topic, ProduceTarget target) {
     // An older broker would ignore the parameters and store the JSON.
     if (selectsSchema() && !target.hasRegistry()) {
       throw new CommandFailure(ExitCode.CONFLICT, "encoding with a schema requires metadata level 4; nothing was "
           + "written", "upgrade all nodes, then run `ottla features upgrade`");
     }
     return raw ? Encoding.NONE
-        : new Encoding(target.typed().key() || key().isSpecified() ? key() : null,
-            target.typed().value() || value().isSpecified() ? value() : null);
+        : new Encoding(schema(client, topic + "-key", target.typed().key(), keyId, keyMessage),
+            schema(client, topic + "-value", target.typed().value(), valueId, valueMessage));
   }
 
   private boolean selectsSchema() {
-    return key().isSpecified() || value().isSpecified();
+    return !(keyId + keyMessage + valueId + valueMessage).isEmpty();
   }
 
-  private Schema key() {
-    return new Schema(keyId, keyMessage);
-  }
-
-  private Schema value() {
-    return new Schema(valueId, valueMessage);
+  /** Returns null if the part is not encoded. */
+  private static @Nullable Schema schema(ClusterClient client, String subject, boolean typed, String id,
+      String message) {
+    if (!typed && id.isEmpty() && message.isEmpty())
+      return null;
+    String path =
+        id.isEmpty() || id.equals("latest") ? Registry.subjectPath(subject) + "/versions/latest" : "/schemas/ids/" + id;
+    return new Schema(id, message, new ProtobufProbe(client, path));
   }
 }

@@ -17,7 +17,7 @@ final class FormatDetector {
   private static final JsonFactory PARSERS = JsonLimits.parsers(0);
   private static final Set<String> OF_EVERY_RECORD = Set.of("topic", "partition", "offset", "key", "value");
   private static final Set<String> OF_SOME_RECORDS = Set.of("timestamp", "headers", "key_encoding", "value_encoding",
-      "key_schema_id", "value_schema_id", "key_decode_error", "value_decode_error");
+      "key_schema_id", "value_schema_id", "key_message", "value_message", "key_decode_error", "value_decode_error");
   private final byte[] head;
   private final boolean whole;
   private final int start;

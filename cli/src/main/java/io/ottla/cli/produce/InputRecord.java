@@ -9,9 +9,16 @@ import org.jspecify.annotations.Nullable;
  * @param line the 1-based line number
  * @param partition the target partition, or null to let the broker choose
  * @param timestamp the time in epoch milliseconds, or null to use the broker's clock
+ * @param keyMessage the Protobuf message that the line names for its key, or null
+ * @param valueMessage the same for the value
  */
 record InputRecord(long line, byte @Nullable [] key, byte @Nullable [] value, @Nullable Integer partition,
-    @Nullable Long timestamp, List<Header> headers) {
+    @Nullable Long timestamp, List<Header> headers, @Nullable String keyMessage, @Nullable String valueMessage) {
+  InputRecord(long line, byte @Nullable [] key, byte @Nullable [] value, @Nullable Integer partition,
+      @Nullable Long timestamp, List<Header> headers) {
+    this(line, key, value, partition, timestamp, headers, null, null);
+  }
+
   /** A record header. Header keys may repeat, and headers keep their order. */
   record Header(String key, byte @Nullable [] value) {}
 

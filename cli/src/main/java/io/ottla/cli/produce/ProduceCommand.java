@@ -138,7 +138,7 @@ public final class ProduceCommand extends ClientCommand {
     Topics.ProduceTarget target = new Topics(client).produceTarget(topic);
     if (delay.isPositive())
       requireDelays(client, target);
-    return new ProduceRun(console(), client, request, target, schemas.encoding(target), overlay).run();
+    return new ProduceRun(console(), client, request, target, schemas.encoding(client, topic, target), overlay).run();
   }
 
   /** Fails unless every broker supports delays, because an older broker would write the records without them. */

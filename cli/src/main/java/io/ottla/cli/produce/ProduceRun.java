@@ -151,7 +151,8 @@ public final class ProduceRun {
   private InputRecord withPartition(InputRecord input) {
     Integer partition = request.partition();
     return partition == null ? input
-        : new InputRecord(input.line(), input.key(), input.value(), partition, input.timestamp(), input.headers());
+        : new InputRecord(input.line(), input.key(), input.value(), partition, input.timestamp(), input.headers(),
+            input.keyMessage(), input.valueMessage());
   }
 
   private void acknowledged(InputRecord input, Delivery.Entry entry) {

@@ -166,6 +166,8 @@ public final class RecordLineParser {
     Field value = null;
     String keyEncoding = null;
     String valueEncoding = null;
+    String keyMessage = null;
+    String valueMessage = null;
     Integer partition = null;
     Long timestamp = null;
     List<Header> headers = List.of();
@@ -187,6 +189,8 @@ public final class RecordLineParser {
         case "offset" -> offset = fromBackup && token == JsonToken.VALUE_NUMBER_INT ? json.getLongValue() : -1;
         case "key_schema_id" -> keyDecoded = scalar(json, name) != null;
         case "value_schema_id" -> valueDecoded = scalar(json, name) != null;
+        case "key_message" -> keyMessage = scalar(json, name);
+        case "value_message" -> valueMessage = scalar(json, name);
         case "topic", "key_decode_error", "value_decode_error" -> {
         }
         case "payload", "ts" -> throw new BadLine(line, "it has the unknown field " + name, FROM_KCAT);
@@ -203,7 +207,7 @@ public final class RecordLineParser {
     // A decoded null is a value and not a tombstone, and the header with the schema id describes only encoded bytes.
     return new InputRecord(line, keyDecoded && key == null ? jsonNull() : bytes("key", key, keyEncoding),
         valueDecoded && value == null ? jsonNull() : bytes("value", value, valueEncoding), partition, timestamp,
-        withoutId(withoutId(headers, "key", keyDecoded), "value", valueDecoded));
+        withoutId(withoutId(headers, "key", keyDecoded), "value", valueDecoded), keyMessage, valueMessage);
   }
 
   static byte[] jsonNull() {

@@ -29,7 +29,8 @@ final class RecordOptions {
     byte[] fixed = key == null ? null : input.keys(KeyBytes.TEXT).of(utf8(key));
     List<InputRecord.Header> added = headers.stream().map(RecordOptions::header).toList();
     return one -> new InputRecord(one.line(), fixed == null ? one.key() : fixed, one.value(), one.partition(),
-        one.timestamp(), Stream.concat(one.headers().stream(), added.stream()).toList());
+        one.timestamp(), Stream.concat(one.headers().stream(), added.stream()).toList(),
+        fixed == null ? one.keyMessage() : null, one.valueMessage());
   }
 
   private static InputRecord.Header header(String text) {

@@ -42,6 +42,12 @@ record Delivery(JsonNode json) {
     return AutoFormat.isDecoded(json, part) ? json.path(part + "_schema_id").asText() : null;
   }
 
+  /** Returns the Protobuf message as which the {@code key} or the {@code value} was decoded, if it was. */
+  @Nullable
+  String message(String part) {
+    return json.path(part + "_message").textValue();
+  }
+
   /** Returns why the {@code key} or the {@code value} could not be decoded, or an empty string. */
   String decodeError(String part) {
     return json.path(part + "_decode_error").asText("").replaceAll("\\p{Cc}", "?");

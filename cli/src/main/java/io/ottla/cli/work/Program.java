@@ -108,6 +108,8 @@ final class Program {
     environment.put("OTTLA_DELIVERY_COUNT", Integer.toString(delivery.count()));
     environment.compute("OTTLA_KEY_SCHEMA_ID", (_, _) -> delivery.schemaId("key"));
     environment.compute("OTTLA_VALUE_SCHEMA_ID", (_, _) -> delivery.schemaId("value"));
+    environment.compute("OTTLA_KEY_MESSAGE", (_, _) -> delivery.message("key"));
+    environment.compute("OTTLA_VALUE_MESSAGE", (_, _) -> delivery.message("value"));
     environment.remove("OTTLA_KEY");
     environment.remove("OTTLA_KEY_BASE64");
     byte[] key = delivery.key();

@@ -27,7 +27,7 @@ import picocli.CommandLine.Parameters;
         "The command runs without a shell. Its environment contains OTTLA_QUEUE, OTTLA_TOPIC, OTTLA_PARTITION, "
             + "OTTLA_OFFSET and OTTLA_DELIVERY_COUNT. A key of up to 32 KiB is in OTTLA_KEY_BASE64 and, if it is text, "
             + "in OTTLA_KEY. If the key or the value was decoded to JSON, OTTLA_KEY_SCHEMA_ID or OTTLA_VALUE_SCHEMA_ID "
-            + "is set.",
+            + "is set, and for Protobuf also OTTLA_KEY_MESSAGE or OTTLA_VALUE_MESSAGE.",
         "", "Ctrl-C waits for the running commands. A second Ctrl-C terminates them and releases their records "
             + "without using a delivery."})
 public final class WorkCommand extends ClientCommand {

@@ -8,7 +8,7 @@ import org.junit.jupiter.api.Test;
 class EncodingTest {
   @Test
   void jsonAndEncodedValuesNeverShareARequest() {
-    Encoding encoding = new Encoding(null, new Encoding.Schema("", ""));
+    Encoding encoding = new Encoding(null, new Encoding.Schema("", "", () -> false));
     InputRecord json = new InputRecord(1, new byte[] {0}, new byte[] {'2'}, null, null, List.of());
     InputRecord prefixed = new InputRecord(2, null, new byte[] {0, 0, 0, 0, 1}, null, null, List.of());
     InputRecord withHeader = new InputRecord(3, null, new byte[] {'2'}, null, null,

@@ -145,10 +145,13 @@ function valueSection(page, stored, decoded, hexWidth) {
  * @param {BinaryRecord} record
  * @returns {[string, unknown][]}
  */
-function schemaFact({ key_schema_id: key, value_schema_id: value }) {
-  const links = Object.entries({ Key: key, Value: value })
+function schemaFact(record) {
+  const links = [
+    ['Key', record.key_schema_id, record.key_message],
+    ['Value', record.value_schema_id, record.value_message],
+  ]
     .filter(([, id]) => id !== undefined)
-    .map(([part, id]) => html`<div><a href="schemas/${id}">${part}: id ${id}</a></div>`);
+    .map(([part, id, name]) => html`<div><a href="schemas/${id}">${part}: id ${id}</a>${name && `, ${name}`}</div>`);
   return links.length > 0 ? [['Schema', links]] : [];
 }
 

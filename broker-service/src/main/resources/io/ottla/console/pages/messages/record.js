@@ -18,6 +18,8 @@ import { findMatch } from './match.js';
  * @property {string} [value_decoded]
  * @property {number} [key_schema_id]
  * @property {number} [value_schema_id]
+ * @property {string} [key_message]
+ * @property {string} [value_message]
  * @property {string} [key_decode_error]
  * @property {string} [value_decode_error]
  */

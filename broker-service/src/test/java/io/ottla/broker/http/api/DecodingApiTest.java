@@ -155,6 +155,16 @@ class DecodingApiTest extends ConsumerCalls {
   }
 
   @Test
+  void aDecodedProtobufValueNamesItsMessage() throws Exception {
+    cluster.change(DecodeFixtures.schema("p", 2, SchemaType.PROTOBUF,
+        "syntax = \"proto3\"; package shop; message Created { int32 id = 1; } message Deleted { int32 id = 1; }"));
+    append(framed(2, 0, 8, 1), framed(2, 2, 2, 8, 1), order(7));
+    consumer("auto");
+    assertThat(json(ApiServer.get(CONSUMER + "/records?timeout=0&decode=true", EmbeddedFormat.AUTO.mediaType()))
+        .findValuesAsText("value_message")).containsExactly("shop.Created", "shop.Deleted");
+  }
+
+  @Test
   void aProtobufConsumerGetsTheProxysMapping() throws Exception {
     cluster.change(DecodeFixtures.schema("p", 2, SchemaType.PROTOBUF,
         "syntax = \"proto3\"; message M { int64 order_id = 1; }"));

@@ -19,6 +19,7 @@ import org.jspecify.annotations.Nullable;
 public final class RecordSchemas {
   public static final String TIME = "Milliseconds since 1970, or a time such as 2026-12-31T23:59:59Z.";
   public static final String SCHEMA_ID = "Only for a decoded key or value: the id of the schema that wrote it.";
+  public static final String MESSAGE_NAME = "Only for a decoded Protobuf key or value: its message's full name.";
   public static final String DECODE_ERROR = "Only for a key or value that is returned as stored because it cannot be "
       + "decoded: the reason.";
   public static final String DECODED = "Only in the binary format with `decode=true`: the decoded JSON, in base64.";
@@ -99,7 +100,7 @@ public final class RecordSchemas {
       @Schema(description = "One entry per record, in the order of the request. Empty if `written` is "
           + "present.") List<ProduceResult> offsets,
       @Schema(description = "The schema that has encoded the keys, or null.") @Nullable Integer keySchemaId,
-      @Schema(description = "The schema that has encoded the values, or null.") @Nullable Integer valueSchemaId,
+      @Schema(description = "The schema that has encoded the first value, or null.") @Nullable Integer valueSchemaId,
       @Schema(description = SKIPPING + "the number of records that were written.") Integer written,
       @Schema(description = SKIPPING + "the number of invalid lines.") Integer invalid,
       @Schema(description = SKIPPING + "the first ten invalid lines.") List<InvalidLine> errors) {}
@@ -130,6 +131,7 @@ public final class RecordSchemas {
       @Schema(description = "Milliseconds since 1970.") long timestamp,
       @Schema(description = "Absent if the record has no headers.") List<RecordHeader> headers,
       @Schema(description = SCHEMA_ID) int keySchemaId, @Schema(description = SCHEMA_ID) int valueSchemaId,
+      @Schema(description = MESSAGE_NAME) String keyMessage, @Schema(description = MESSAGE_NAME) String valueMessage,
       @Schema(description = DECODE_ERROR) String keyDecodeError,
       @Schema(description = DECODE_ERROR) String valueDecodeError, @Schema(description = DECODED) String keyDecoded,
       @Schema(description = DECODED) String valueDecoded) {}

@@ -87,6 +87,8 @@ public final class MessagesController {
       @Schema(allowableValues = {"text", "base64"}) String valueEncoding,
       @Schema(description = RecordSchemas.SCHEMA_ID) int keySchemaId,
       @Schema(description = RecordSchemas.SCHEMA_ID) int valueSchemaId,
+      @Schema(description = RecordSchemas.MESSAGE_NAME) String keyMessage,
+      @Schema(description = RecordSchemas.MESSAGE_NAME) String valueMessage,
       @Schema(description = RecordSchemas.DECODE_ERROR) String keyDecodeError,
       @Schema(description = RecordSchemas.DECODE_ERROR) String valueDecodeError,
       @Schema(description = RecordSchemas.DECODED) String keyDecoded,

@@ -9,6 +9,9 @@ import org.jspecify.annotations.Nullable;
 
 /** What a webhook needs in addition to the stored record: its topic, and the results of decoding it. */
 public record WebhookContent(String topic, DecodedRecord decoded) {
+  /** Servers reject a request whose headers exceed a few kilobytes. */
+  private static final int MAX_NAME_LENGTH = 1_000;
+
   /** Returns the record with the key and the value that are sent. */
   Record sent(Record stored) {
     byte[] key = DecodedField.jsonOf(decoded.key());
@@ -32,6 +35,10 @@ public record WebhookContent(String topic, DecodedRecord decoded) {
   private static void report(String prefix, @Nullable DecodedField field, Map<String, String> headers) {
     if (field instanceof DecodedField.Json json) {
       headers.put(prefix + "Schema-Id", Integer.toString(json.schemaId()));
+      String name = json.message();
+      if (name != null && name.length() <= MAX_NAME_LENGTH) {
+        headers.put(prefix + "Message", name);
+      }
     } else if (field instanceof DecodedField.Failed(String message)) {
       // A message can quote the record, such as the key of a map.
       headers.put(prefix + "Decode-Error", message.replaceAll("[^ -~]", "?"));

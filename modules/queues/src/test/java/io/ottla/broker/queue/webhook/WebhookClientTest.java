@@ -136,12 +136,13 @@ class WebhookClientTest {
   @Test
   void theSignatureCoversTheDecodedValue() throws Exception {
     decoded = new DecodedRecord(new DecodedField.Failed("at /ü\r\nX-Injected: 1"),
-        new DecodedField.Json(5, "{\"id\":7}".getBytes(UTF_8)));
+        new DecodedField.Json(5, "shop.Deleted", "{\"id\":7}".getBytes(UTF_8)));
     Request request = delivered(record("stored", header("content-type", "application/avro")));
     assertThat(request.text()).isEqualTo("{\"id\":7}");
     verify(SECRET, request);
     assertThat(request.header("content-type")).isEqualTo("application/json");
     assertThat(request.header("record-value-schema-id")).isEqualTo("5");
+    assertThat(request.header("record-value-message")).isEqualTo("shop.Deleted");
     assertThat(request.header("record-key-decode-error")).isEqualTo("at /???X-Injected: 1");
   }
 

@@ -4,9 +4,14 @@ import org.jspecify.annotations.Nullable;
 
 /** The result of decoding one key or value. */
 public sealed interface DecodedField {
-  /** @param json one JSON value in UTF-8, without line breaks */
+  /**
+   * A key or value that has been decoded.
+   *
+   * @param message the full name of the Protobuf message, or null for the other types
+   * @param json one JSON value in UTF-8, without line breaks
+   */
   @SuppressWarnings("ArrayRecordComponent") // never modified, and never compared with equals
-  record Json(int schemaId, byte[] json) implements DecodedField {}
+  record Json(int schemaId, @Nullable String message, byte[] json) implements DecodedField {}
 
   /** @param message why the stored bytes cannot be decoded, as sentences */
   record Failed(String message) implements DecodedField {}

@@ -5,6 +5,7 @@ import io.ottla.broker.registry.format.Frame;
 import io.ottla.broker.registry.format.InvalidPayloadException;
 import io.ottla.broker.registry.format.JsonMapping;
 import io.ottla.broker.registry.format.PayloadBudget;
+import io.ottla.broker.registry.format.PayloadCodec;
 import io.ottla.broker.registry.format.PayloadOutput;
 import io.ottla.broker.registry.format.WireFormat;
 import io.ottla.common.error.ErrorCode;
@@ -134,15 +135,18 @@ public final class RecordDecoder implements AutoCloseable {
     }
     JsonMapping mapping = decoding.mode().requiredType() == null ? JsonMapping.PLAIN : JsonMapping.PROXY;
     output.reset();
+    String message;
     try {
       Frame.Body body = frame.body(schema.type(), path -> schema.parsed().codec(path));
-      schema.parsed().codec(body.messagePath()).decode(body.payload(), mapping, output, budget);
+      PayloadCodec codec = schema.parsed().codec(body.messagePath());
+      codec.decode(body.payload(), mapping, output, budget);
+      message = schema.type() == SchemaType.PROTOBUF ? codec.recordName() : null;
     } catch (InvalidPayloadException e) {
       return failed("Cannot decode the data with schema " + schema.id()
           + (e.jsonPointer().isEmpty() ? "" : " at " + e.jsonPointer()) + ": " + e.getMessage() + ".");
     }
-    charge(output.size());
-    return new DecodedField.Json(schema.id(), output.toByteArray());
+    charge((long) output.size() + (message == null ? 0 : message.length()));
+    return new DecodedField.Json(schema.id(), message, output.toByteArray());
   }
 
   private DecodedField failed(String message) {
