@@ -10,6 +10,7 @@ import io.ottla.broker.records.produce.RecordEncoder;
 import io.ottla.broker.records.produce.RecordResult;
 import io.ottla.broker.records.produce.RequestMarker;
 import io.ottla.broker.records.produce.SchemaCheck;
+import io.ottla.broker.records.produce.Validation;
 import io.ottla.broker.records.typed.RecordValidator;
 import io.ottla.common.error.ErrorCode;
 import io.ottla.common.error.OttlaException;
@@ -53,7 +54,7 @@ final class AtomicPlan {
     byTopic.keySet().forEach(name -> found.put(name, ProduceRules.writableTopic(image, name)));
     EncodedRecords encoded = command.encodings().namesSchemas() || found.values().stream().anyMatch(TopicImage::isTyped)
         ? new RecordEncoder(schemas.registry(), ProducerRecords.of(command.records()), command.encodings(),
-            index -> Objects.requireNonNull(found.get(topics.get(index))), memory).encode()
+            index -> Objects.requireNonNull(found.get(topics.get(index))), memory).encode(Validation.ALL_FIRST)
         : EncodedRecords.unchanged(command.records());
     records = encoded.records();
     GuardedRouting routing = new GuardedRouting(records, marker);

@@ -24,6 +24,7 @@ import io.ottla.broker.records.typed.RecordEncodings;
 import io.ottla.broker.records.typed.RecordValidator;
 import io.ottla.broker.records.typed.TestSubjects;
 import io.ottla.broker.registry.RegisteredSchemas;
+import io.ottla.broker.registry.SchemaClient;
 import io.ottla.broker.runtime.BrokerView;
 import io.ottla.broker.schema.SchemaValidator;
 import io.ottla.broker.transaction.core.Decision;
@@ -307,7 +308,7 @@ class AtomicWriteTest {
       set("debits", part + ".schema.validation", "full");
     }
     Encoding json = new Encoding(Encoding.Input.JSON, null, null);
-    encodings = new RecordEncodings(_ -> json, _ -> json, null, _ -> {});
+    encodings = new RecordEncodings(_ -> json, _ -> json, null, _ -> {}, SchemaClient.INTERNAL);
   }
 
   @Test

@@ -95,7 +95,7 @@ public final class AuthorizedPartitions {
   /** See {@link DirectGateway#produce}. */
   public CompletableFuture<List<AppendOutcome>> produce(ProduceQueue queue, List<PartitionBatch> batches,
       DirectPartition.AppendOptions options, Consumer<PartitionBatch> check) {
-    return direct.produce(queue, batches, options, batch -> {
+    return direct.produce(queue, batches, options, this::mayReadSchema, batch -> {
       require(WRITE, batch.topic());
       check.accept(batch);
     });
@@ -116,15 +116,19 @@ public final class AuthorizedPartitions {
         throw e;
       }
       // The client retries these batches, so the queue must see them.
-      return direct.produce(queue, batches, options, _ -> {
+      return direct.produce(queue, batches, options, this::mayReadSchema, _ -> {
         throw e;
       });
     }
-    return direct.produce(queue, batches, options, transaction, verifier, batch -> {
+    return direct.produce(queue, batches, options, transaction, verifier, this::mayReadSchema, batch -> {
       require(transaction);
       require(WRITE, batch.topic());
       check.accept(batch);
     });
+  }
+
+  private boolean mayReadSchema(int id) {
+    return direct.registryAccess(access).mayRead(context, id);
   }
 
   /** Returns whether the ACLs have denied the transactional id, which can also happen while the request is held. */

@@ -8,6 +8,7 @@ import io.ottla.broker.registry.format.ParsedSchema;
 import io.ottla.broker.runtime.BrokerView;
 import io.ottla.common.error.ErrorCode;
 import io.ottla.common.memory.MemoryBudget;
+import io.ottla.common.metadata.MetadataImage;
 import io.ottla.common.metadata.registry.RegistryImage;
 import io.ottla.common.metadata.registry.StoredSchema;
 import java.time.Duration;
@@ -26,6 +27,7 @@ public final class RegisteredSchemas {
   private static final Duration CATCH_UP_TIMEOUT = Duration.ofSeconds(3);
 
   private final BrokerView view;
+  private final HeapAccount account;
   private final SchemaCache cache;
   private final RegistryMetrics metrics;
   private final ParserPermits permits;
@@ -37,6 +39,7 @@ public final class RegisteredSchemas {
   public RegisteredSchemas(BrokerView view, HeapAccount account, MemoryBudget requests, MeterRegistry meters) {
     this.permits = new ParserPermits(requests);
     this.view = view;
+    this.account = account;
     this.cache = new SchemaCache(account);
     this.metrics = new RegistryMetrics(meters, view);
   }
@@ -48,6 +51,16 @@ public final class RegisteredSchemas {
 
   public RegistryImage image() {
     return view.image().registry();
+  }
+
+  /** Returns the metadata of which {@link #image} is a part. */
+  public MetadataImage metadata() {
+    return view.image();
+  }
+
+  /** Returns the total weight of the parsed schemas that the cache can hold. */
+  public long cacheBytes() {
+    return account.limit();
   }
 
   /** Returns a schema, or null if it is unknown to this broker. Never contacts the controller. */
@@ -64,6 +77,11 @@ public final class RegisteredSchemas {
   public @Nullable SubjectSchema latest(String subject) {
     return query(image -> image.latest(subject).map(found -> RegisteredVersion.of(image, found))).map(this::resolve)
         .orElse(null);
+  }
+
+  /** Returns a live version, or null if the subject lacks it after this broker has caught up. */
+  public @Nullable SubjectSchema version(String subject, int version) {
+    return query(image -> SubjectQueries.find(image, subject, version, false)).map(this::resolve).orElse(null);
   }
 
   /** Waits until {@link #image} has every acknowledged change. Concurrent calls share one request to the controller. */

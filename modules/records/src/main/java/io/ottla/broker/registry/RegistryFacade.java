@@ -2,6 +2,8 @@ package io.ottla.broker.registry;
 
 import io.ottla.broker.admin.AdminFacade;
 import io.ottla.broker.security.RequestContext;
+import io.ottla.common.metadata.registry.RegistryImage;
+import java.util.function.Consumer;
 
 /** The entry point of the schema registry, which returns operations that enforce ACLs. Thread-safe. */
 public final class RegistryFacade {
@@ -15,6 +17,20 @@ public final class RegistryFacade {
     this.schemas = schemas;
     this.access = access;
     this.matcher = new SchemaMatcher(schemas);
+  }
+
+  /** @param warnings receives the warnings for the client's response */
+  public SchemaClient client(RequestContext context, Consumer<String> warnings) {
+    return new AuthorizedSchemaClient(admin.forClient(context), access, context, warnings);
+  }
+
+  /** Like {@link AuthorizedRegistry#register}, with a warning if the version changes the keys of a topic. */
+  public RegisteredVersion register(RequestContext context, String subject, Submission submission,
+      Consumer<String> warnings) {
+    RegistryImage before = schemas.image();
+    RegisteredVersion added = forClient(context).register(subject, submission);
+    client(context, warnings).warnOfKeyChange(before, subject, added.version().version(), added.version().id());
+    return added;
   }
 
   public AuthorizedRegistry forClient(RequestContext context) {

@@ -30,6 +30,7 @@ import io.ottla.common.error.OttlaException;
 import io.ottla.common.memory.HeldMemory;
 import io.ottla.common.metadata.TopicName;
 import jakarta.servlet.http.HttpServletRequest;
+import jakarta.servlet.http.HttpServletResponse;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -74,10 +75,10 @@ final class AtomicWriteBody implements AtomicFields {
    *
    * @throws OttlaException if the request is invalid or too large, or BUSY if the memory is not available now
    */
-  public static AtomicWriteCommand read(HttpServletRequest request, BrokerView cluster, RegistryFacade registry,
-      HttpLimits limits) throws IOException {
+  public static AtomicWriteCommand read(HttpServletRequest request, HttpServletResponse response, BrokerView cluster,
+      RegistryFacade registry, HttpLimits limits) throws IOException {
     EnvelopeFormat format = EnvelopeFormat.of(request);
-    SchemaOptions schemas = new SchemaOptions(request, registry);
+    SchemaOptions schemas = new SchemaOptions(request, response, registry);
     ProduceParameters query = ProduceParameters.of(request, limits);
     String key = GuardHeaders.onlyKey(request);
     byte[] body = new BodyReader(limits.maxBodyBytes()).readBytes(request);

@@ -101,7 +101,7 @@ public final class AtomicWriteController {
   void write(RequestContext context, HttpServletRequest request, HttpServletResponse response) throws IOException {
     AuthorizedAtomicWrites writes = transactions.forAtomicWrites(context);
     writes.admit();
-    AtomicWriteCommand command = AtomicWriteBody.read(request, cluster, registry, limits);
+    AtomicWriteCommand command = AtomicWriteBody.read(request, response, cluster, registry, limits);
     AtomicWriteResult result;
     try {
       result = writes.write(command, ApiFilter.memory(request));

@@ -24,6 +24,7 @@ import io.ottla.common.record.RecordsRejectedException;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.function.IntPredicate;
 import org.jspecify.annotations.Nullable;
 
 /** Validates the batches of one produce request against their topics' schemas or the registry. Not thread-safe. */
@@ -33,10 +34,10 @@ final class BatchSchemaCheck {
   private final TypedValidation typed;
   private final HeldMemory memory;
 
-  BatchSchemaCheck(RecordValidator validator, HeldMemory memory) {
+  BatchSchemaCheck(RecordValidator validator, IntPredicate mayReadSchema, HeldMemory memory) {
     this.session = validator.topicSchemas().open(memory);
     this.budget = new PayloadBudget(memory);
-    this.typed = new TypedValidation(validator.registry(), budget);
+    this.typed = new TypedValidation(validator.registry(), budget, mayReadSchema);
     this.memory = memory;
   }
 

@@ -14,8 +14,10 @@ import io.ottla.broker.partition.FetchWait;
 import io.ottla.broker.partition.OffsetQuery;
 import io.ottla.broker.partition.ReplicaSelector;
 import io.ottla.broker.records.typed.RecordValidator;
+import io.ottla.broker.registry.RegistryAccess;
 import io.ottla.broker.runtime.BrokerView;
 import io.ottla.broker.runtime.Futures;
+import io.ottla.broker.security.Access;
 import io.ottla.common.error.ErrorCode;
 import io.ottla.common.error.OttlaException;
 import io.ottla.common.id.TopicIdPartition;
@@ -39,6 +41,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.function.Consumer;
 import java.util.function.Function;
+import java.util.function.IntPredicate;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -100,6 +103,11 @@ public final class DirectGateway {
     return id;
   }
 
+  /** Returns the authorizer for the schemas against which this gateway validates batches. */
+  public RegistryAccess registryAccess(Access access) {
+    return new RegistryAccess(access, view);
+  }
+
   /** Creates the queue for the produce requests of one connection. */
   public ProduceQueue newProduceQueue(ProducerConnection connection) {
     return new ProduceQueue(threads, appends, clock, new ProduceOrder(view, connection, clock));
@@ -109,19 +117,21 @@ public final class DirectGateway {
    * Appends the batches after those of the queue's earlier requests. The future completes with the outcomes in the
    * order of the batches, never exceptionally. The broker's own threads complete it, so callbacks must be short.
    *
+   * @param mayReadSchema returns whether the client may read the schema with an id, which errors may then quote
    * @param check throws {@link OttlaException} to reject a batch. Every batch of the connection must be passed to this
    *     method, even if the caller rejects it, because the queue tracks the order of retries.
    */
   public CompletableFuture<List<AppendOutcome>> produce(ProduceQueue queue, List<PartitionBatch> batches,
-      DirectPartition.AppendOptions options, Consumer<PartitionBatch> check) {
-    return enqueue(queue, batches, options, null, check);
+      DirectPartition.AppendOptions options, IntPredicate mayReadSchema, Consumer<PartitionBatch> check) {
+    return enqueue(queue, batches, options, null, mayReadSchema, check);
   }
 
   /** Like the other {@code produce}, for a request that may have transactional batches. */
   public CompletableFuture<List<AppendOutcome>> produce(ProduceQueue queue, List<PartitionBatch> batches,
       DirectPartition.AppendOptions options, ProduceTransaction transaction, TransactionVerifier verifier,
-      Consumer<PartitionBatch> check) {
-    return enqueue(queue, batches, options, new Verification(transaction, verifier, this::catchUp), check);
+      IntPredicate mayReadSchema, Consumer<PartitionBatch> check) {
+    return enqueue(queue, batches, options, new Verification(transaction, verifier, this::catchUp), mayReadSchema,
+        check);
   }
 
   private CompletableFuture<Boolean> catchUp() {
@@ -139,8 +149,9 @@ public final class DirectGateway {
   }
 
   private CompletableFuture<List<AppendOutcome>> enqueue(ProduceQueue queue, List<PartitionBatch> batches,
-      DirectPartition.AppendOptions options, @Nullable Verification verification, Consumer<PartitionBatch> check) {
-    QueuedProduce request = new QueuedProduce(batches, options, schemas, verification, batch -> {
+      DirectPartition.AppendOptions options, @Nullable Verification verification, IntPredicate mayReadSchema,
+      Consumer<PartitionBatch> check) {
+    QueuedProduce request = new QueuedProduce(batches, options, schemas, mayReadSchema, verification, batch -> {
       MetadataImage image = view.image();
       check.accept(batch);
       TopicImage topic = writableTopic(image, batch.topic());

@@ -21,6 +21,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Consumer;
 import java.util.function.Function;
+import java.util.function.IntPredicate;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -40,6 +41,7 @@ final class QueuedProduce {
   private final @Nullable Target[] targets;
   private final @Nullable OttlaException[] errors;
   private final RecordValidator schemas;
+  private final IntPredicate mayReadSchema;
   private final AppendOutcome[] outcomes;
   private final AtomicInteger pending = new AtomicInteger(1);
   private final CompletableFuture<List<AppendOutcome>> result = new CompletableFuture<>();
@@ -62,10 +64,11 @@ final class QueuedProduce {
    * @param resolve returns a batch's partition, or throws {@link OttlaException} to reject the batch; it is called
    *     again after the request has been held
    */
-  QueuedProduce(List<PartitionBatch> batches, DirectPartition.AppendOptions options,
-      RecordValidator schemas, @Nullable Verification verification, Function<PartitionBatch, Target> resolve) {
+  QueuedProduce(List<PartitionBatch> batches, DirectPartition.AppendOptions options, RecordValidator schemas,
+      IntPredicate mayReadSchema, @Nullable Verification verification, Function<PartitionBatch, Target> resolve) {
     this.verification = verification;
     this.schemas = schemas;
+    this.mayReadSchema = mayReadSchema;
     this.batches = batches;
     this.options = options;
     this.resolve = resolve;
@@ -217,7 +220,8 @@ final class QueuedProduce {
     if (!isValidated(topic)) {
       return null;
     }
-    BatchSchemaCheck check = schemaCheck == null ? new BatchSchemaCheck(schemas, options.memory()) : schemaCheck;
+    BatchSchemaCheck check =
+        schemaCheck == null ? new BatchSchemaCheck(schemas, mayReadSchema, options.memory()) : schemaCheck;
     schemaCheck = check;
     return batch -> check.check(topic, batch, decompression);
   }

@@ -26,8 +26,9 @@ public final class EncodedRecords {
    * The reason why a record cannot be written.
    *
    * @param violation the field that does not match the schema, or null if the problem is not in the data
+   * @param failsAlone whether the other records are written even with {@link Validation#SCHEMA_FIRST}
    */
-  record Problem(ErrorCode code, String message, RecordPart part, @Nullable Violation violation) {}
+  record Problem(ErrorCode code, String message, RecordPart part, @Nullable Violation violation, boolean failsAlone) {}
 
   /**
    * @param schemas the schema of each key and value, at its {@link #slot}

@@ -96,16 +96,17 @@ public final class MovableKeys {
           + "several subjects. Select their schemas by id, specify their partitions, or split the request.");
     }
     boolean current = KeyFence.settingsChangedAt(after, topic) <= before.index()
-        && indexes().allMatch(index -> isSelected(after.registry(), index, encoded.schema(index, RecordPart.KEY)));
+        && indexes().allMatch(i -> isSelected(after.registry(), topic, i, encoded.schema(i, RecordPart.KEY)));
     return new KeyFence((current ? after : before).index(), subjects.isEmpty() ? null : subjects.getFirst());
   }
 
-  private boolean isSelected(RegistryImage registry, int index, @Nullable SelectedSchema schema) {
+  private boolean isSelected(RegistryImage registry, TopicImage topic, int index, @Nullable SelectedSchema schema) {
     if (schema == null) {
       return true;
     }
     String subject = Objects.requireNonNull(schema.subject());
-    Optional<SubjectVersion> version = encoding(index).isLatest() ? registry.latest(subject)
+    Optional<SubjectVersion> version = SchemaSelector.followsLatest(topic, RecordPart.KEY, encoding(index))
+        ? registry.latest(subject)
         : registry.version(subject, Objects.requireNonNull(schema.version()));
     return version.filter(one -> one.id() == schema.id()).isPresent();
   }

@@ -37,6 +37,7 @@ public final class RecordEncoder {
   /** The heap size of a record's entries in the arrays of a pass and of its result. */
   private static final int RECORD_BYTES = 96;
   private static final int PROBLEM_BYTES = 100;
+  private static final String NOT_REGISTERED = "The schema was not registered, because a record is invalid.";
 
   private final RegisteredSchemas schemas;
   private final ProducerRecords records;
@@ -55,28 +56,40 @@ public final class RecordEncoder {
     this.encodings = encodings;
     this.topics = topics;
     this.memory = memory;
-    this.selector = new SchemaSelector(schemas, encodings.registry());
+    this.selector = new SchemaSelector(schemas, encodings);
   }
 
-  public EncodedRecords encode() {
-    return encode(_ -> SELECTED);
+  public EncodedRecords encode(Validation mode) {
+    return encode(mode, _ -> SELECTED);
   }
 
   /**
    * A record that a latest version rejects may match a newer version that another broker has registered. In that case
-   * the broker catches up, and encodes all records again if it finds one.
+   * the broker catches up, and encodes all records again if it finds one. If the request has new schemas, the first
+   * pass is the dry run of {@link DraftRegistration}.
    *
    * @param keySchemas returns the id with which an earlier attempt has encoded the key at an index
    */
-  EncodedRecords encode(IntUnaryOperator keySchemas) {
+  EncodedRecords encode(Validation mode, IntUnaryOperator keySchemas) {
     long before = memory.bytes();
     Pass pass = new Pass(keySchemas);
     pass.run(true);
     if (pass.dependsOnLatest() && catchUp() && selector.isOutdated()) {
-      selector = new SchemaSelector(schemas, encodings.registry());
+      selector = new SchemaSelector(schemas, encodings);
       pass = new Pass(keySchemas);
       memory.hold(before);
       pass.run(true);
+    }
+    if (selector.hasDrafts()) {
+      DraftRegistration registration = new DraftRegistration(selector, mode);
+      registration.checkRules(pass.withDrafts(), schemas.metadata(), topics, pass::reject);
+      Map<Integer, Problem> rejected = pass.problems;
+      if (registration.register(pass.withDrafts(), rejected)) {
+        pass = new Pass(keySchemas);
+        memory.hold(before);
+        pass.run(true);
+        rejected.forEach(pass::reject); // their schemas may still be drafts
+      }
     }
     if (pass.growth > 0) {
       encodings.quota().accept(pass.growth);
@@ -113,7 +126,7 @@ public final class RecordEncoder {
   private final class Pass {
     private final IntUnaryOperator keySchemas;
     private final PayloadBudget budget = new PayloadBudget(memory);
-    private final TypedValidation validation = new TypedValidation(schemas, budget);
+    private final TypedValidation validation = new TypedValidation(schemas, budget, encodings.client()::mayRead);
     private final JsonEncoder encoder = new JsonEncoder(selector, budget, memory);
     private final @Nullable SelectedSchema[] selected = new SelectedSchema[2 * records.size()];
     private final byte[] @Nullable [] encoded = new byte[2 * records.size()][];
@@ -156,6 +169,28 @@ public final class RecordEncoder {
     }
 
     EncodedRecords result() {
+      for (int i = 0; selector.hasDrafts() && i < records.size(); i++) {
+        discardDraft(i, RecordPart.KEY);
+        discardDraft(i, RecordPart.VALUE);
+      }
+      return withDrafts();
+    }
+
+    /** Rejects a record whose schema is still a draft, because the retry of a failed request can write records. */
+    private void discardDraft(int index, RecordPart part) {
+      int slot = EncodedRecords.slot(index, part);
+      SelectedSchema schema = selected[slot];
+      if (schema != null && schema.isDraft()) {
+        selected[slot] = null;
+        encoded[slot] = null;
+        missingSchema = NOT_REGISTERED;
+        if (!problems.containsKey(index)) {
+          reject(index, new Problem(ErrorCode.RECORD_SCHEMA_UNAVAILABLE, NOT_REGISTERED, part, null, true));
+        }
+      }
+    }
+
+    EncodedRecords withDrafts() {
       return new EncodedRecords(stored(), selected, problems, dependsOnLatest() ? catchUpFailure : null, missingSchema);
     }
 
@@ -180,7 +215,7 @@ public final class RecordEncoder {
       } catch (InvalidPayloadException e) {
         Violation violation = e.violation();
         reject(index, new Problem(ErrorCode.SCHEMA_VIOLATION, TypedValidation.describe(part, violation), part,
-            violation));
+            violation, false));
       } catch (OttlaException e) {
         if (e.code().retriable() || e.code().outcome() != Outcome.REFUSED) {
           throw e;
@@ -188,7 +223,7 @@ public final class RecordEncoder {
         if (e.code() == ErrorCode.RECORD_SCHEMA_UNAVAILABLE) {
           missingSchema = e.getMessage();
         }
-        reject(index, new Problem(e.code(), e.getMessage(), part, null));
+        reject(index, new Problem(e.code(), e.getMessage(), part, null, false));
       }
     }
 
@@ -252,16 +287,43 @@ public final class RecordEncoder {
 
     private void encode(int index, RecordPart part, Encoding encoding, SelectedSchema schema, ByteBuffer json) {
       try {
-        byte[] bytes = encoder.encode(schema, encoding.input(), json);
-        encoded[EncodedRecords.slot(index, part)] = bytes;
-        growth += bytes.length - json.remaining();
+        store(index, part, encoder.encode(schema, encoding.input(), json), json);
       } catch (InvalidPayloadException e) {
-        if (encoding.input() != Encoding.Input.PROXY_JSON) {
-          throw e;
+        // All keys of a request have one version, because a retry must find their partitions.
+        if (part == RecordPart.VALUE && !e.isLimit() && encodeWithOlderVersion(index, encoding, schema, json)) {
+          return;
         }
-        throw ErrorCode.INVALID_REQUEST.exception(
-            "The " + part.label() + " cannot be converted with schema " + schema.id() + e.violation().location() + ".");
+        InvalidPayloadException shown = schema.isDraft() ? e : validation.forClient(schema.id(), e);
+        if (encoding.input() != Encoding.Input.PROXY_JSON) {
+          throw shown;
+        }
+        throw ErrorCode.INVALID_REQUEST.exception("The " + part.label() + " cannot be converted with "
+            + (schema.isDraft() ? "its schema" : "schema " + schema.id()) + shown.violation().location() + ".");
       }
+    }
+
+    /** Encodes a value with the newest earlier version that it fits, and returns false if there is none. */
+    private boolean encodeWithOlderVersion(int index, Encoding encoding, SelectedSchema latest, ByteBuffer json) {
+      for (SelectedSchema older : selector.alternatives(latest, encoding)) {
+        byte[] bytes;
+        try {
+          bytes = encoder.encodeIfFits(older, encoding.input(), json);
+        } catch (InvalidPayloadException e) {
+          throw validation.forClient(older.id(), e);
+        }
+        if (bytes != null) {
+          requireLive(topics.apply(index), RecordPart.VALUE, older);
+          selected[EncodedRecords.slot(index, RecordPart.VALUE)] = older;
+          store(index, RecordPart.VALUE, bytes, json);
+          return true;
+        }
+      }
+      return false;
+    }
+
+    private void store(int index, RecordPart part, byte[] bytes, ByteBuffer json) {
+      encoded[EncodedRecords.slot(index, part)] = bytes;
+      growth += bytes.length - json.remaining();
     }
 
     private void reject(int index, Problem problem) {

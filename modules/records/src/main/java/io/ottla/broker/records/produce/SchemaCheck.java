@@ -58,7 +58,8 @@ public final class SchemaCheck {
     Rejection rejection = new Rejection();
     try {
       for (int i = 0; i < encoded.records().size() && !rejection.isFull(); i++) {
-        if (!skips && command.validation() != Validation.EACH_RECORD) {
+        EncodedRecords.Problem problem = encoded.problem(i);
+        if (!skips && command.validation() != Validation.EACH_RECORD && (problem == null || !problem.failsAlone())) {
           rejection.check(session, topic, encoded, i);
           continue;
         }
@@ -128,6 +129,9 @@ public final class SchemaCheck {
       session.releaseMemory();
     }
     rejection.throwIfAny();
+    if (encoded.hasProblems()) {
+      throw new IllegalStateException("a record of an atomic write has failed alone");
+    }
   }
 
   /** If an atomic write has failed because of a schema, counts its records for the topic of the first violation. */
@@ -175,14 +179,14 @@ public final class SchemaCheck {
       return errors.size() == Violation.MAX_REPORTED;
     }
 
-    /** Adds the violations of a record, and throws any other problem. */
+    /** Adds the violations of a record, and throws any other problem that fails the whole request. */
     void check(SchemaValidator.Session session, TopicImage topic, EncodedRecords encoded, int index) {
       EncodedRecords.Problem problem = encoded.problem(index);
       if (problem == null) {
         add(index, RecordPart.VALUE, violations(session, topic, encoded.records(), index));
       } else if (problem.violation() != null) {
         add(index, problem.part(), List.of(problem.violation()));
-      } else {
+      } else if (!problem.failsAlone()) {
         throw ProduceRequest.invalid(index, new RecordResult.Failed(null, problem.code(), problem.message()));
       }
     }

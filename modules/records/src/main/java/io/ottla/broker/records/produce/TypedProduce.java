@@ -42,6 +42,9 @@ public final class TypedProduce {
   private final ProducerRecords records;
   private final RecordEncoder encoder;
 
+  /** Values with the same encoding can fit different versions. */
+  private record Selection(Encoding encoding, @Nullable SelectedSchema schema) {}
+
   /** The request's access to its topic. */
   public interface Log {
     /** Returns the broker's current metadata. */
@@ -70,7 +73,7 @@ public final class TypedProduce {
   /** @param image the image that contains the topic */
   public List<RecordResult> run(MetadataImage image, @Nullable MovableKeys keys, KeyChanges changes) {
     long before = memory.bytes();
-    EncodedRecords encoded = encoder.encode();
+    EncodedRecords encoded = encoder.encode(command.validation());
     if (keys == null) {
       return write(command.withRecords(encoded.records()), encoded, null);
     }
@@ -82,7 +85,7 @@ public final class TypedProduce {
         ? earlierEncoding(keys, encoded, fence) : null;
     if (earlier != null) {
       memory.hold(before);
-      encoded = encoder.encode(earlier);
+      encoded = encoder.encode(command.validation(), earlier);
     }
     return write(keys.attempt(encoded), encoded, fence);
   }
@@ -122,7 +125,7 @@ public final class TypedProduce {
 
   /** Replaces each latest version with the schema of the original records, of which it reads one for each selection. */
   private void reportOriginalSchemas(RecordResults results, EncodedRecords encoded, RecordPart part) {
-    Map<Encoding, Optional<SelectedSchema>> originals = new HashMap<>();
+    Map<Selection, Optional<SelectedSchema>> originals = new HashMap<>();
     for (int i = 0; i < records.size(); i++) {
       Encoding encoding = command.encodings().of(i, part);
       if (!encoding.isLatest() || (encoding.choice() == null && !topic.typing().rule(part).isTyped())) {
@@ -132,12 +135,13 @@ public final class TypedProduce {
       // The retry of a session's request may have more records than the original.
       boolean converted = data != null && encoding.converts(part, data, records.headers(i)) && i < results.size()
           && results.isWritten(i);
-      if (converted && !originals.containsKey(encoding) && originals.size() < MAX_READS) {
-        originals.put(encoding, Optional.ofNullable(log.read(results.partition(i), results.offset(i)))
+      Selection selection = new Selection(encoding, encoded.schema(i, part));
+      if (converted && !originals.containsKey(selection) && originals.size() < MAX_READS) {
+        originals.put(selection, Optional.ofNullable(log.read(results.partition(i), results.offset(i)))
             .flatMap(record -> Optional.ofNullable(part == RecordPart.KEY ? record.key() : record.value()))
             .flatMap(stored -> schemaOf(ByteBuffer.wrap(stored), SchemaSelector.subject(topic, part, encoding))));
       }
-      encoded.report(i, part, converted ? originals.getOrDefault(encoding, Optional.empty()).orElse(null) : null);
+      encoded.report(i, part, converted ? originals.getOrDefault(selection, Optional.empty()).orElse(null) : null);
     }
   }
 

@@ -19,6 +19,8 @@ import org.jspecify.annotations.Nullable;
 public final class JsonEncoder {
   private static final int MAX_BYTES = 64 * 1024 * 1024;
   private static final int ARRAY_BYTES = 24;
+  private static final int STEPS_PER_ATTEMPT = 10;
+  private static final int BYTES_PER_STEP = 16;
   /** A text takes up to six times its length as a JSON string, in a buffer that grows and is then copied. */
   private static final int QUOTING_FACTOR = 24;
 
@@ -51,6 +53,25 @@ public final class JsonEncoder {
     }
     hold(ARRAY_BYTES + (long) out.size());
     return out.toByteArray();
+  }
+
+  /**
+   * Encodes a value that a newer version has rejected. Returns null if it does not match this schema either.
+   *
+   * @throws InvalidPayloadException if the value exceeds a limit
+   */
+  public byte @Nullable [] encodeIfFits(SelectedSchema selected, Encoding.Input input, ByteBuffer data) {
+    // A codec charges little for an early mismatch, although it may have read the whole value.
+    budget.startValue(data.remaining());
+    budget.spend(data.remaining() / BYTES_PER_STEP + STEPS_PER_ATTEMPT);
+    try {
+      return encode(selected, input, data);
+    } catch (InvalidPayloadException e) {
+      if (e.isLimit()) {
+        throw e;
+      }
+      return null;
+    }
   }
 
   /** Charges memory that the request keeps until it ends. */

@@ -1,6 +1,7 @@
 package io.ottla.broker.records.typed;
 
 import io.ottla.broker.registry.AuthorizedRegistry;
+import io.ottla.broker.registry.SchemaClient;
 import io.ottla.common.metadata.settings.RecordPart;
 import java.util.function.IntFunction;
 import java.util.function.LongConsumer;
@@ -13,10 +14,10 @@ import org.jspecify.annotations.Nullable;
  * @param quota is charged with the bytes by which encoding has enlarged the records
  */
 public record RecordEncodings(IntFunction<Encoding> keys, IntFunction<Encoding> values,
-    @Nullable AuthorizedRegistry registry, LongConsumer quota) {
+    @Nullable AuthorizedRegistry registry, LongConsumer quota, SchemaClient client) {
   /** The encodings of records that are stored unchanged. */
   public static final RecordEncodings BYTES =
-      new RecordEncodings(_ -> Encoding.BYTES, _ -> Encoding.BYTES, null, _ -> {});
+      new RecordEncodings(_ -> Encoding.BYTES, _ -> Encoding.BYTES, null, _ -> {}, SchemaClient.INTERNAL);
 
   public Encoding of(int index, RecordPart part) {
     return (part == RecordPart.KEY ? keys : values).apply(index);

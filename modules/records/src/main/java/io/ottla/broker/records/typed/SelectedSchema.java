@@ -10,4 +10,9 @@ import org.jspecify.annotations.Nullable;
  * @param subject null, like the version, if the schema was selected by an id that the topic's subject does not have
  */
 public record SelectedSchema(int id, SchemaType type, List<Integer> messagePath, @Nullable String subject,
-    @Nullable Integer version) {}
+    @Nullable Integer version) {
+  /** Returns whether the schema is not registered yet. Its id is then a placeholder, which must never be stored. */
+  public boolean isDraft() {
+    return id < 0;
+  }
+}

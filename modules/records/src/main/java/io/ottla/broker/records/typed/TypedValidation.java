@@ -20,10 +20,12 @@ import io.ottla.common.metadata.settings.TopicTyping.Validation;
 import io.ottla.common.record.Header;
 import java.nio.ByteBuffer;
 import java.util.EnumMap;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.UUID;
+import java.util.function.IntPredicate;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -35,6 +37,8 @@ import org.jspecify.annotations.Nullable;
 public final class TypedValidation {
   private final RegisteredSchemas schemas;
   private final PayloadBudget budget;
+  private final IntPredicate mayRead;
+  private final Map<Integer, Boolean> readable = new HashMap<>();
   /** By part, the schema of the previous record, which the next record usually has too. */
   private final Map<RecordPart, Accepted> accepted = new EnumMap<>(RecordPart.class);
   private boolean caughtUp;
@@ -52,7 +56,9 @@ public final class TypedValidation {
     }
   }
 
-  public TypedValidation(RegisteredSchemas schemas, PayloadBudget budget) {
+  /** @param mayRead returns whether the client may read the schema with an id */
+  public TypedValidation(RegisteredSchemas schemas, PayloadBudget budget, IntPredicate mayRead) {
+    this.mayRead = mayRead;
     this.schemas = schemas;
     this.budget = budget;
   }
@@ -82,8 +88,18 @@ public final class TypedValidation {
       accepted.put(part, schema);
     }
     if (schema.codec() != null) {
-      schema.codec().validate(body.payload(), budget);
+      try {
+        schema.codec().validate(body.payload(), budget);
+      } catch (InvalidPayloadException e) {
+        throw forClient(schema.storedId(), e);
+      }
     }
+  }
+
+  /** Removes the details of an error, which can quote the schema, unless the client may read that schema. */
+  public InvalidPayloadException forClient(int schemaId, InvalidPayloadException error) {
+    return readable.computeIfAbsent(schemaId, mayRead::test) ? error
+        : invalid("schema " + schemaId + " rejects it; the details need DESCRIBE on a subject with that schema");
   }
 
   /** Validates data in the wire format against the schema that the request selects, regardless of the topic. */
@@ -98,7 +114,7 @@ public final class TypedValidation {
 
   /** Checks that a topic accepts the data that a schema encodes. */
   public void requireAccepted(TopicImage topic, RecordPart part, SelectedSchema schema) {
-    if (topic.typing().rule(part).isTyped()) {
+    if (topic.typing().rule(part).isTyped() && !schema.isDraft()) {
       requireLive(topic, part, List.of(schema.id()), schema.messagePath());
     }
   }
@@ -148,7 +164,11 @@ public final class TypedValidation {
     if (schema == null) {
       throw invalid("the registry has no schema with the id " + id);
     }
-    return schema.parsed().codec(messagePath);
+    try {
+      return schema.parsed().codec(messagePath);
+    } catch (InvalidPayloadException e) {
+      throw forClient(id, e);
+    }
   }
 
   /** Returns false if this request has already caught up. A failure is repeated without another wait. */

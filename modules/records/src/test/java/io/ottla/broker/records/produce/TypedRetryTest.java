@@ -9,6 +9,7 @@ import io.ottla.broker.records.typed.Encoding;
 import io.ottla.broker.records.typed.RecordEncodings;
 import io.ottla.broker.records.typed.SelectedSchema;
 import io.ottla.broker.records.typed.TestSubjects;
+import io.ottla.broker.registry.SchemaClient;
 import io.ottla.broker.runtime.SingleBroker;
 import io.ottla.common.error.ErrorCode;
 import io.ottla.common.error.OttlaException;
@@ -70,7 +71,7 @@ class TypedRetryTest {
     List<ProducerRecord> all = IntStream.range(0, records).mapToObj(i -> Integer.toString(i).getBytes(UTF_8))
         .map(number -> new ProducerRecord(null, 1L, number, number, List.of())).toList();
     return RecordResults.of(gateway.produce(new ProduceCommand(SingleBroker.TOPIC, all, Acks.ALL, 60_000)
-        .withEncodings(new RecordEncodings(_ -> JSON, _ -> JSON, null, _ -> {}))
+        .withEncodings(new RecordEncodings(_ -> JSON, _ -> JSON, null, _ -> {}, SchemaClient.INTERNAL))
         .guardedBy(new ProduceGuard(new ProduceGuard.IdempotencyKey(key, records), null)), HeldMemory.unlimited()));
   }
 
@@ -88,6 +89,8 @@ class TypedRetryTest {
     Map<String, RecordResults> originals = new HashMap<>();
     List<Runnable> changes = List.of(() -> addVersion(KEYS), () -> broker.set(VALIDATION, "id"),
         () -> IntStream.range(0, 5).forEach(_ -> addVersion(KEYS)), () -> broker.grow(5, System.currentTimeMillis()),
+        () -> broker.set("key.schema.version", "2"), () -> addVersion(KEYS),
+        () -> broker.set("key.schema.version", "latest"),
         () -> broker.set(VALIDATION, "none"), () -> broker.set(VALIDATION, "full"),
         () -> broker.set("key.subject.name.strategy", "RECORD_NAME"), () -> deleteKeySubject(false));
     for (Runnable change : changes) {
@@ -139,6 +142,18 @@ class TypedRetryTest {
     assertThat(List.of(produce(broker.gateway(untyped), "k", 12), produce(broker.gateway(firstVersion), "new", 12)))
         .allSatisfy(results -> assertThat(results).allMatch(
             one -> one instanceof RecordResult.Failed failed && failed.code() == ErrorCode.STALE_PARTITION_COUNT));
+    assertThat(broker.records()).hasSize(12);
+  }
+
+  @Test
+  void aChangeOfTheKeyVersionFencesEarlierAttempts() {
+    addVersion(KEYS);
+    addVersion(KEYS);
+    broker.set(VALIDATION, "id");
+    MetadataImage before = broker.image();
+    broker.set("key.schema.version", "1");
+    assertThat(produce(broker.gateway(before), "k", 12)).hasOnlyElementsOfType(RecordResult.Failed.class);
+    assertThat(schemaId(produce("k", 12), RecordPart.KEY)).isEqualTo(1);
     assertThat(broker.records()).hasSize(12);
   }
 
@@ -195,6 +210,7 @@ class TypedRetryTest {
     addVersion("orders-value");
     broker.set("value.schema.validation", "full");
     RecordResults original = produce("k", 3);
+    broker.change(TestSubjects.delete(broker.image(), "orders-value", false));
     broker.change(TestSubjects.register(broker.image(), "orders-value", SchemaType.AVRO, "\"boolean\""));
     broker.onCatchUp = () -> false;
 

@@ -90,7 +90,7 @@ public final class BodyProduceController {
       HttpServletResponse response) throws IOException, InterruptedException {
     ProduceParameters query = ProduceParameters.of(request, limits);
     BodyParser parser = new BodyParser(request, partition, query.textKeys(), limits, new RecordDelays(cluster, topic));
-    RecordEncodings encodings = parser.encodings(new SchemaOptions(request, registry));
+    RecordEncodings encodings = parser.encodings(new SchemaOptions(request, response, registry));
     GuardHeaders headers = GuardHeaders.of(request, partition);
     SkippingProduce skipping = SkippingProduce.isRequested(request, headers)
         ? skipping(records, topic, parser.fields(), query, request, response) : null;

@@ -79,7 +79,7 @@ public final class ProduceController {
       HttpServletResponse response) throws IOException {
     records.admitProduce();
     EnvelopeFormat format = EnvelopeFormat.of(request).withJsonParts(request);
-    SchemaOptions schemas = new SchemaOptions(request, registry);
+    SchemaOptions schemas = new SchemaOptions(request, response, registry);
     ProduceParameters query = ProduceParameters.of(request, limits);
     HeldMemory memory = ApiFilter.memory(request);
     GuardHeaders headers = GuardHeaders.of(request, partition);

@@ -3,13 +3,16 @@ package io.ottla.broker.http.api.records.produce;
 import io.ottla.broker.http.api.AuthenticationFilter;
 import io.ottla.broker.http.api.BodyReader;
 import io.ottla.broker.http.api.QueryParameters;
+import io.ottla.broker.http.api.Warnings;
 import io.ottla.broker.records.typed.Encoding;
 import io.ottla.broker.records.typed.RecordEncodings;
 import io.ottla.broker.records.typed.SchemaChoice;
 import io.ottla.broker.registry.RegistryFacade;
+import io.ottla.broker.registry.SchemaClient;
 import io.ottla.common.error.ErrorCode;
 import io.ottla.common.metadata.settings.RecordPart;
 import jakarta.servlet.http.HttpServletRequest;
+import jakarta.servlet.http.HttpServletResponse;
 import java.util.function.IntFunction;
 import org.jspecify.annotations.Nullable;
 
@@ -17,15 +20,17 @@ import org.jspecify.annotations.Nullable;
 public final class SchemaOptions {
   private final HttpServletRequest request;
   private final RegistryFacade registry;
+  private final SchemaClient client;
   private final @Nullable SchemaChoice keySchema;
   private final @Nullable SchemaChoice valueSchema;
   private final @Nullable String keyMessage;
   private final @Nullable String valueMessage;
 
   /** @throws io.ottla.common.error.OttlaException INVALID_QUERY_PARAMETER */
-  public SchemaOptions(HttpServletRequest request, RegistryFacade registry) {
+  public SchemaOptions(HttpServletRequest request, HttpServletResponse response, RegistryFacade registry) {
     this.request = request;
     this.registry = registry;
+    client = registry.client(AuthenticationFilter.context(request), warning -> Warnings.add(response, warning));
     keySchema = choice(request, "key_schema_id");
     valueSchema = choice(request, "value_schema_id");
     keyMessage = QueryParameters.text(request, "key_message");
@@ -77,6 +82,6 @@ public final class SchemaOptions {
   public RecordEncodings forEach(IntFunction<Encoding> keys, IntFunction<Encoding> values, boolean nameSchemas) {
     return new RecordEncodings(keys, values,
         nameSchemas ? registry.forClient(AuthenticationFilter.context(request)) : null,
-        bytes -> BodyReader.countExtraBytes(request, bytes));
+        bytes -> BodyReader.countExtraBytes(request, bytes), client);
   }
 }

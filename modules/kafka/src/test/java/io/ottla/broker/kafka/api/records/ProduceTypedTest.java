@@ -18,6 +18,9 @@ import io.ottla.common.metadata.registry.SchemaType;
 import io.ottla.common.record.BatchBuilder;
 import io.ottla.common.record.Compression;
 import io.ottla.common.record.Header;
+import io.ottla.common.security.AclOperation;
+import io.ottla.common.security.PatternType;
+import io.ottla.common.security.Permission;
 import java.nio.ByteBuffer;
 import java.util.HexFormat;
 import java.util.List;
@@ -130,6 +133,16 @@ class ProduceTypedTest {
     register("t-shop.Order", SchemaType.AVRO, ORDER);
     assertThat(error(produce(null, VALID))).isEqualTo(Errors.NONE);
     assertThat(error(produce(null, OTHER_SUBJECT))).isEqualTo(Errors.INVALID_RECORD);
+  }
+
+  @Test
+  void anErrorDoesNotQuoteASchemaThatTheClientMayNotRead() {
+    broker.acls(TestBroker.acl(Permission.ALLOW, AclOperation.WRITE, PatternType.LITERAL, "t"));
+    set("value.schema.validation", "full");
+    set("value.subject.name.strategy", "RECORD_NAME");
+    register("shop.Order", SchemaType.AVRO, TestSubjects.PAID_ORDER);
+    assertThat(produce(null, "000000000307").recordErrors().getFirst().batchIndexErrorMessage()).contains("DESCRIBE")
+        .doesNotContain("paid", "Order");
   }
 
   @Test

@@ -97,7 +97,7 @@ public final class ProduceRecordsController {
     if (!chunked && request.getContentLengthLong() <= 0) {
       throw ErrorCode.EMPTY_BODY.exception("The request body is empty.");
     }
-    DocumentProducer producer = producer(records, topic, request);
+    DocumentProducer producer = producer(records, topic, request, response);
     GuardHeaders guard = GuardHeaders.of(request, null);
     if (guard.isPresent()) {
       if (chunked) {
@@ -158,7 +158,7 @@ public final class ProduceRecordsController {
       HttpServletResponse response) throws IOException {
     records.admitProduce();
     JsonBodyResolver.requireJson(request);
-    DocumentProducer producer = producer(records, topic, request);
+    DocumentProducer producer = producer(records, topic, request, response);
     GuardHeaders headers = GuardHeaders.of(request, null);
     byte[] body = bodies.read(request);
     GuardHeaders guard = headers.withBody(request, ProduceRoute.V3_BATCH, body);
@@ -218,8 +218,9 @@ public final class ProduceRecordsController {
     return ErrorCode.INVALID_PRODUCE_BATCH.exception(message);
   }
 
-  private DocumentProducer producer(RecordGateway records, String topic, HttpServletRequest request) {
-    return new DocumentProducer(records, new SchemaOptions(request, registry), view.clusterId(), topic,
+  private DocumentProducer producer(RecordGateway records, String topic, HttpServletRequest request,
+      HttpServletResponse response) {
+    return new DocumentProducer(records, new SchemaOptions(request, response, registry), view.clusterId(), topic,
         limits.produceTimeoutMs());
   }
 }
