@@ -1,8 +1,18 @@
 // The test client for kafkajs. README.md describes the commands.
+const { once } = require('node:events');
+const net = require('node:net');
 const readline = require('node:readline');
 const { CompressionTypes, ConfigResourceTypes, Kafka, Partitioners, logLevel } = require('kafkajs');
 
+/** @type {Set<net.Socket>} */
+const sockets = new Set();
 const kafka = new Kafka({
+  clientId: 'billing',
+  socketFactory({ host, port, onConnect }) {
+    const socket = net.connect({ host, port }, onConnect);
+    sockets.add(socket);
+    return socket.on('close', () => sockets.delete(socket));
+  },
   brokers: process.argv[2].split(','),
   connectionTimeout: 30000,
   logLevel: logLevel.WARN,
@@ -104,6 +114,10 @@ const commands = {
 
   async abort() {
     await transaction.abort();
+  },
+
+  async disconnect() {
+    await Promise.all([...sockets].map((socket) => once(socket.end(), 'close')));
   },
 };
 

@@ -71,6 +71,13 @@ class KafkaClientsIT {
   }
 
   @Test
+  void kafkaJsEndsATransactionOnANewConnection() throws Exception {
+    try (var client = TestClient.KAFKAJS.start(cluster.servers())) {
+      TransactionScenario.endAfterDisconnects(client, cluster);
+    }
+  }
+
+  @Test
   void kcatCommitsATransactionAtTheEndOfItsInput(@TempDir Path directory) throws Exception {
     TransactionScenario.kcat(cluster, directory);
   }

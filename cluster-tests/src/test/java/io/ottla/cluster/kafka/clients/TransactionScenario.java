@@ -33,6 +33,20 @@ final class TransactionScenario {
     scenario.consume();
   }
 
+  /** The client loses its connections just before each commit or abort. */
+  static void endAfterDisconnects(ClientProcess client, Observer cluster) throws Exception {
+    var scenario = new TransactionScenario(client, cluster);
+    cluster.create(scenario.name, 2);
+    client.execute("init", scenario.name);
+    scenario.write(1, 2, 10);
+    client.execute("disconnect");
+    client.execute("abort");
+    scenario.write(3, 4, 20);
+    client.execute("disconnect");
+    assertThat(client.execute("commit")).containsExactly("committed");
+    scenario.awaitCommitted(20, "key-3", "key-4");
+  }
+
   /** The predecessor leaves a transaction open, which the client's first request must abort. */
   private void replaceAPredecessor() throws Exception {
     try (var predecessor = cluster.transactionalProducer(name, 60_000)) {

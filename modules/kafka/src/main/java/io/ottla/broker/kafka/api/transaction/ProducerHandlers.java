@@ -144,7 +144,7 @@ final class ProducerHandlers {
       Producer next = transactionFacade.forKafkaClient(call.context()).end(data.transactionalId(),
           new Producer(data.producerId(), data.producerEpoch()), data.committed(),
           call.version() >= FIRST_END_VERSION_WITH_NEW_EPOCH,
-          origin != null && isKafkaJs(call) ? origin.asRecent() : origin);
+          origin != null && mayBeKafkaJs(call, origin) ? origin.asRecent() : origin);
       response.setProducerId(next.id()).setProducerEpoch(next.epoch());
     } catch (OttlaException e) {
       response.setErrorCode(errors.of(data.transactionalId(), e, call.version() >= FIRST_VERSION_WITH_FENCED).code());
@@ -154,10 +154,12 @@ final class ProducerHandlers {
 
   /**
    * kafkajs sends each EndTxn once, and starts no further transaction unless it succeeds. Its request is therefore
-   * never a delayed copy, and a retriable error would fail the transaction. Only the client id identifies the library.
+   * never a delayed copy, and a retriable error would fail the transaction. Unlike the Java client and
+   * librdkafka, it sends ApiVersions only on its first connection, where only the client id can identify it.
    */
-  private static boolean isKafkaJs(KafkaCall call) {
+  private static boolean mayBeKafkaJs(KafkaCall call, RequestOrigin origin) {
     return call.version() <= LAST_END_VERSION_OF_KAFKAJS && !call.session().producerConnection().hasLibraryName()
-        && call.clientId().toLowerCase(Locale.ROOT).contains("kafkajs");
+        && (origin.handshakeMs() == RequestOrigin.NO_HANDSHAKE
+            || call.clientId().toLowerCase(Locale.ROOT).contains("kafkajs"));
   }
 }

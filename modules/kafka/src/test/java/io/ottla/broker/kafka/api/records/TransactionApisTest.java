@@ -125,8 +125,22 @@ class TransactionApisTest {
   }
 
   @Test
-  void onlyTheEndOfKafkaJsIsExemptFromTheConnectionCheck() {
+  void withoutAHandshakeTheOldVersionsOfEndAreExemptFromTheConnectionCheck() {
     RequestOrigin origin = new RequestOrigin(client, 1, RequestOrigin.NO_HANDSHAKE);
+    client.origin = origin;
+    client.clientId = "billing";
+    error(commit(), 0);
+    error(commit(), 1);
+    error(commit(), 2);
+
+    var end = new TransactionCall.End("tx", PRODUCER, true, false);
+    var exempt = new TransactionCall.FromClient<>(end, origin.asRecent());
+    assertThat(coordinator.calls).containsExactly(exempt, exempt, new TransactionCall.FromClient<>(end, origin));
+  }
+
+  @Test
+  void afterAHandshakeOnlyTheEndOfKafkaJsIsExemptFromTheConnectionCheck() {
+    RequestOrigin origin = new RequestOrigin(client, 1, 0);
     client.origin = origin;
     error(commit(), 1);
     client.clientId = "orders-KafkaJS";
