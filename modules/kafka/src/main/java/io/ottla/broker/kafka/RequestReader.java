@@ -151,6 +151,9 @@ final class RequestReader {
       if (received.request().body() instanceof ProduceRequest produce && produce.acks() != 0) {
         requireWaitingClient(produce);
       }
+      if (!hasProduced) {
+        client.connectionState().onClientId(received.request().header().clientId());
+      }
       hasProduced = true;
       return received;
     } catch (IOException e) {
@@ -261,6 +264,7 @@ final class RequestReader {
       client.setLibrary(
           new ClientSoftware.Library(request.data().clientSoftwareName(), request.data().clientSoftwareVersion()));
     }
+    client.connectionState().onApiVersions(request.version());
     client.onHandshake();
     return services.apis().response(Errors.NONE);
   }

@@ -4,8 +4,9 @@ import java.nio.ByteBuffer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The {@link RetryOrder} of a client whose library is unknown. It starts as a {@link PrefixRetryOrder}, and becomes an
- * {@link ExactRetryOrder} if the client sends a later batch twice in a row and then the oldest batch unchanged.
+ * The {@link RetryOrder} of librdkafka, and of the old Java and kafka-python clients that send no library name. It
+ * starts as a {@link PrefixRetryOrder}, and becomes an {@link ExactRetryOrder} if the client sends a later batch twice
+ * in a row and then the oldest batch unchanged.
  *
  * <p>An unchanged retry alone proves nothing, because a client with a sorted queue also sends some. A repeated later
  * batch alone proves nothing either, because it may be a compressed batch that was rebuilt from the oldest records.

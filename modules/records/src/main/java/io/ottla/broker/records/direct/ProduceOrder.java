@@ -17,6 +17,9 @@ import io.ottla.common.time.MonotonicClock;
  * <p>The log checks the order of an idempotent producer's batches, with the help of the {@link RetryDetector}. Any
  * other batch is first <em>held</em>: the broker repeats the append itself, and the later requests wait. Only if the
  * cause persists does the client get the error, and {@link RejectedBatches} then keeps the later batches out.
+ *
+ * <p>If the broker cannot recognize a client's retries, it cannot keep their order through a long outage. Such a client
+ * gets NOT_ENOUGH_REPLICAS without a hold, as from Kafka.
  */
 final class ProduceOrder {
   /** Half of the usual request timeout. */
@@ -37,12 +40,14 @@ final class ProduceOrder {
   private final MonotonicClock clock;
   private final RetryDetector retries;
   private final RejectedBatches rejected;
+  private final RequestCounts requests = new RequestCounts();
 
   /** A batch whose turn has come. */
   final class Turn {
     private final PartitionBatch batch;
     private final DirectPartition.AppendOptions options;
     private final boolean idempotent;
+    private final boolean recognizable;
     private final boolean oldest;
     private final Position position;
 
@@ -50,6 +55,8 @@ final class ProduceOrder {
       this.batch = batch;
       this.options = options;
       this.idempotent = batch.producer() != null;
+      // Even a failed append can change the header of the batch.
+      this.recognizable = connection.hasRecognizableRetries(batch.batch());
       this.oldest = retries.onArrival(batch);
       this.position = isRetriedWithoutSequence() ? rejected.position(batch) : Position.CLEAR;
     }
@@ -94,8 +101,12 @@ final class ProduceOrder {
       }
       boolean brief = error.code() == ErrorCode.NOT_ENOUGH_REPLICAS || error.code() == ErrorCode.BUSY;
       long maxMs = brief ? MAX_SHORT_HOLD_MS : MAX_HOLD_MS;
-      return heldMs < Math.min(maxMs, options.clientTimeoutMs() / 2)
+      return !failsFast(error) && heldMs < Math.min(maxMs, options.clientTimeoutMs() / 2)
           && ((view.outdated() && !(error instanceof UnknownProducerException)) || (!idempotent && mayLead(batch)));
+    }
+
+    private boolean failsFast(OttlaException error) {
+      return error.code() == ErrorCode.NOT_ENOUGH_REPLICAS && !idempotent && !recognizable && !view.outdated();
     }
 
     void onAppended() {
@@ -111,10 +122,13 @@ final class ProduceOrder {
       } else if (!isTemporary(error.code())) {
         onAppended();
       } else if (error.code() == ErrorCode.NOT_LEADER && !view.outdated() && !mayLead(batch)) {
-        rejected.onLeaderChanged(batch);
+        rejected.forget(batch);
       } else if (position == Position.SKIPPED) {
         return outOfOrder("the broker has stopped waiting for its retry, and accepts later batches");
-      } else if (isRetriedWithoutSequence() && !rejected.tryRemember(batch, error instanceof OvertakingException)) {
+      } else if (failsFast(error) && requests.current() == requests.newest()) {
+        rejected.forget(batch);
+      } else if (isRetriedWithoutSequence()
+          && !rejected.tryRemember(batch, recognizable, error instanceof OvertakingException)) {
         return outOfOrder("the broker has no memory to keep its retry in order");
       }
       return error;
@@ -136,7 +150,11 @@ final class ProduceOrder {
     this.connection = connection;
     this.clock = clock;
     this.retries = new RetryDetector(clock.millis() - connection.ageMs());
-    this.rejected = new RejectedBatches(connection, clock);
+    this.rejected = new RejectedBatches(connection, clock, requests);
+  }
+
+  RequestCounts requests() {
+    return requests;
   }
 
   /** Must be called once for every batch, in the order of arrival, after the previous turn has ended. */

@@ -23,7 +23,7 @@ public final class ProduceQueue {
   private final Threads threads;
   private final DecompressionLimit decompression;
   private final MonotonicClock clock;
-  /** Used only by the running task. */
+  /** Except for its request counts, used only by the running task. */
   private final ProduceOrder order;
   private final Deque<Entry> queued = new ArrayDeque<>();
   private long queuedCost;
@@ -51,6 +51,7 @@ public final class ProduceQueue {
 
   void add(QueuedProduce request) {
     synchronized (this) {
+      order.requests().onArrived();
       queued.add(new Entry(request, heldMs));
       queuedCost += request.cost();
       if (active) {
@@ -103,6 +104,7 @@ public final class ProduceQueue {
         threads.timer().schedule(() -> resume(holdMs), delayMs);
         return;
       }
+      order.requests().onProcessed();
     }
   }
 

@@ -1,5 +1,7 @@
 package io.ottla.broker.records.direct;
 
+import java.nio.ByteBuffer;
+
 /** The network connection whose requests a {@link ProduceQueue} appends. Thread-safe; no method blocks. */
 public interface ProducerConnection {
   /** The most requests of one connection that the listener has in progress. */
@@ -19,6 +21,9 @@ public interface ProducerConnection {
 
   /** Returns whether the client's library is known to retry each batch unchanged, and never to rebuild it. */
   boolean retriesUnchanged();
+
+  /** Returns whether the library that has built this batch, which need not be valid, repeats its bytes in a retry. */
+  boolean hasRecognizableRetries(ByteBuffer batch);
 
   /** Sets the memory that the connection keeps for rejected batches. Returns false if an increase does not fit. */
   boolean tryRetain(long bytes);

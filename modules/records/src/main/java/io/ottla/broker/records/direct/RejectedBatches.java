@@ -16,6 +16,7 @@ final class RejectedBatches {
 
   private final ProducerConnection connection;
   private final MonotonicClock clock;
+  private final RequestCounts requests;
   private final Map<Key, RetryOrder> partitions = new HashMap<>();
   private long bytes;
 
@@ -38,9 +39,10 @@ final class RejectedBatches {
     SKIPPED
   }
 
-  RejectedBatches(ProducerConnection connection, MonotonicClock clock) {
+  RejectedBatches(ProducerConnection connection, MonotonicClock clock, RequestCounts requests) {
     this.connection = connection;
     this.clock = clock;
+    this.requests = requests;
   }
 
   Position position(PartitionBatch batch) {
@@ -71,9 +73,10 @@ final class RejectedBatches {
   /**
    * See {@link RetryOrder#onRejected}.
    *
+   * @param recognizable see {@link ProducerConnection#hasRecognizableRetries}
    * @return false if there is no memory to remember the batch, in which case the client must not retry it
    */
-  boolean tryRemember(PartitionBatch batch, boolean onlyForOrder) {
+  boolean tryRemember(PartitionBatch batch, boolean recognizable, boolean onlyForOrder) {
     RetryOrder order = partitions.get(Key.of(batch));
     long before = order == null ? 0 : bytesOf(order);
     // An adaptive order can store a new batch twice.
@@ -82,7 +85,7 @@ final class RejectedBatches {
       return false;
     }
     order = partitions.computeIfAbsent(Key.of(batch),
-        _ -> connection.retriesUnchanged() ? new ExactRetryOrder() : new AdaptiveRetryOrder());
+        _ -> recognizable ? orderByContents() : new ArrivalOrder(requests));
     long nowMs = clock.millis();
     order.onRejected(batch.batch(), onlyForOrder, nowMs, connection.idleMs());
     release(before - bytesOf(order));
@@ -90,6 +93,10 @@ final class RejectedBatches {
       connection.closeAfterResponses();
     }
     return true;
+  }
+
+  private RetryOrder orderByContents() {
+    return connection.retriesUnchanged() ? new ExactRetryOrder() : new AdaptiveRetryOrder();
   }
 
   private static long bytesOf(RetryOrder order) {
@@ -121,8 +128,8 @@ final class RejectedBatches {
     }
   }
 
-  /** Forgets a partition whose rejected batches the client will send to another broker. */
-  void onLeaderChanged(PartitionBatch batch) {
+  /** Forgets a partition whose retries go to another broker, or cannot be recognized. */
+  void forget(PartitionBatch batch) {
     remove(Key.of(batch));
   }
 }

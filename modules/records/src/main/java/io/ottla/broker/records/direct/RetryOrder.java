@@ -5,9 +5,9 @@ import java.nio.ByteBuffer;
 /**
  * Decides which batch may be appended after a partition has temporarily rejected batches without sequence numbers from
  * one connection. The client will retry these batches, so a later batch that was already in flight must not overtake
- * them. Retries are recognized by their contents. Not thread-safe.
+ * them. Retries are recognized by their contents, if at all. Not thread-safe.
  */
-sealed interface RetryOrder permits AdaptiveRetryOrder, ExactRetryOrder, PrefixRetryOrder {
+sealed interface RetryOrder permits AdaptiveRetryOrder, ArrivalOrder, ExactRetryOrder, PrefixRetryOrder {
   /** The default of the Java client's {@code max.in.flight.requests.per.connection}. */
   int USUAL_IN_FLIGHT = 5;
   /** How long a recognizable retry may take. By default, clients back off for at most a second. */

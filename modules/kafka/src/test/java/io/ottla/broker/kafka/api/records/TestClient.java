@@ -47,6 +47,7 @@ final class TestClient implements KafkaSession, ProducerConnection {
   boolean hasLibraryName;
   boolean stopping;
   boolean retriesUnchanged;
+  boolean hasRecognizableRetries = true;
   long retainedBytes;
   long maxRetainedBytes = Long.MAX_VALUE;
   /** Whether the broker has decided to close the connection. */
@@ -171,6 +172,11 @@ final class TestClient implements KafkaSession, ProducerConnection {
   @Override
   public boolean retriesUnchanged() {
     return retriesUnchanged;
+  }
+
+  @Override
+  public boolean hasRecognizableRetries(ByteBuffer batch) {
+    return hasRecognizableRetries;
   }
 
   @Override
