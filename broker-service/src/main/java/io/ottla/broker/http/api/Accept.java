@@ -142,7 +142,7 @@ public final class Accept {
   public static @Nullable TailType preferredTail(HttpServletRequest request, boolean hasBatches) {
     String header = header(request);
     String lower = header == null ? "" : header.toLowerCase(Locale.ROOT);
-    if (!lower.contains(TailType.SSE) && !lower.contains(TailType.LINES)) {
+    if (!lower.contains(TailType.SSE) && !lower.contains("ndjson")) {
       return null;
     }
     List<Range> ranges = ranges(lower);
@@ -166,7 +166,9 @@ public final class Accept {
     float highest = weight;
     for (Range range : ranges) {
       for (TailType type : TailType.values()) {
-        if (range.type().equals(type.mediaType()) && range.quality() > highest) {
+        // A generated Java client names all types of an operation with equal weights, but can read only the text.
+        boolean winsTie = type == TailType.NDJSON_AS_TEXT && highest > 0 && range.quality() >= highest;
+        if (range.type().equals(type.mediaType()) && (range.quality() > highest || winsTie)) {
           best = type;
           highest = range.quality();
         }
@@ -216,9 +218,20 @@ public final class Accept {
     List<Range> ranges = new ArrayList<>();
     for (String entry : header.toLowerCase(Locale.ROOT).split(",", -1)) {
       String[] parts = entry.split(";", -1);
-      ranges.add(new Range(parts[0].strip(), quality(parts)));
+      ranges.add(new Range(type(parts), quality(parts)));
     }
     return ranges;
+  }
+
+  /** Omits the parameters, except for the one that distinguishes NDJSON from other text. */
+  private static String type(String[] parts) {
+    String type = parts[0].strip();
+    for (int i = 1; i < parts.length; i++) {
+      if (TailType.TEXT_LINES.equals(type + ";" + parts[i].strip())) {
+        return TailType.TEXT_LINES;
+      }
+    }
+    return type;
   }
 
   private static float quality(String[] parts) {

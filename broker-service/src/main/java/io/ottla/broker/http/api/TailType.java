@@ -8,10 +8,16 @@ import org.jspecify.annotations.Nullable;
 /** The media types of a live tail. */
 public enum TailType {
   EVENT_STREAM(TailType.SSE),
-  NDJSON(TailType.LINES);
+  NDJSON(TailType.LINES),
+  NDJSON_AS_TEXT(TailType.TEXT_LINES);
 
   public static final String SSE = "text/event-stream";
   public static final String LINES = "application/x-ndjson";
+  /**
+   * NDJSON for the clients of OpenAPI Generator, which return a string only for a text type. The Java client needs
+   * {@code text/plain}, and the Python client requests the first type that contains "json".
+   */
+  public static final String TEXT_LINES = "text/plain;format=ndjson";
   /** The path of the console's stream of cluster events, which has the limits and errors of a tail. */
   public static final String CLUSTER_EVENTS = "/ottla/v1/events";
 

@@ -2,6 +2,7 @@ package io.ottla.broker.http.api.docs;
 
 import io.ottla.broker.http.api.EmbeddedFormat;
 import io.ottla.broker.http.api.MediaTypes;
+import io.ottla.broker.http.api.TailType;
 import io.swagger.v3.core.converter.AnnotatedType;
 import io.swagger.v3.core.converter.ModelConverters;
 import io.swagger.v3.core.converter.ResolvedSchema;
@@ -216,7 +217,21 @@ public final class ApiDescription implements OperationCustomizer, OpenApiCustomi
       }
       content.putAll(Objects.requireNonNullElse(response.getContent(), Map.of()));
       response.setContent(content);
+    } else if (response.getContent() != null && response.getContent().containsKey(TailType.LINES)) {
+      response.setContent(withTextLines(response.getContent()));
     }
+  }
+
+  /** Inserts {@link TailType#TEXT_LINES} before NDJSON, so that a generated Python client selects it. */
+  private static Content withTextLines(Content declared) {
+    Content content = new Content();
+    declared.forEach((type, body) -> {
+      if (type.equals(TailType.LINES)) {
+        content.addMediaType(TailType.TEXT_LINES, body);
+      }
+      content.addMediaType(type, body);
+    });
+    return content;
   }
 
   /** Adds the schema of a type to the components, and returns a reference to it. */

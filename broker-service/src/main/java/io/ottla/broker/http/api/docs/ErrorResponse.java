@@ -218,7 +218,7 @@ public enum ErrorResponse {
     if (success != null && success.getContent() != null) {
       success.getContent().keySet().forEach(type -> types.add(type.equals("*/*") ? MediaTypes.JSON : type));
     }
-    types.removeAll(Set.of(TailType.SSE, TailType.LINES));
+    types.removeAll(Set.of(TailType.SSE, TailType.LINES, TailType.TEXT_LINES));
     types.addAll(path.endsWith("/schema") ? List.of(MediaTypes.JSON) : List.of());
     String produce =
         operation.getResponses().containsKey("204") && method == HttpMethod.POST
