@@ -5,6 +5,7 @@
 #   cluster-tests/clients.sh [options of `ottla up`]
 #   OTTLA_URL=http://host:8082   use a running broker instead of starting a cluster; the topics java, python and
 #                                typescript must not exist
+#   LANGUAGES=python             check only these languages; Python needs micromamba, which installs its libraries
 #   GENERATOR_VERSION=7.27.0     the OpenAPI Generator version; Maven downloads each version once
 set -euo pipefail
 . "$(dirname "${BASH_SOURCE[0]}")/common.sh"
@@ -13,11 +14,14 @@ version=${GENERATOR_VERSION:-7.27.0}
 generator=$root/.ottla/openapi-generator-$version.jar
 programs=$root/cluster-tests/clients
 work=$root/.ottla/clients
+python=$root/.ottla/openapi-python
+python_packages=(python=3.13 pydantic=2.13 python-dateutil urllib3 mypy=1.20 ruff=0.16)
 passed=() skipped=()
 
 generate() { # LANGUAGE FOLDER [OPTION...]
   echo "generating a client for $1" >&2
-  "$java" -Xmx700m -jar "$generator" generate -i "$work/openapi.json" -g "$1" -o "$work/$2" "${@:3}" >"$work/$1.log" 2>&1 ||
+  "$java" -Xmx700m -XX:TieredStopAtLevel=1 -jar "$generator" generate -i "$work/openapi.json" -g "$1" -o "$work/$2" \
+    --global-property apiDocs=false,modelDocs=false,apiTests=false,modelTests=false "${@:3}" >"$work/$1.log" 2>&1 ||
     { tail -20 "$work/$1.log" >&2 && return 1; }
 }
 
@@ -30,9 +34,18 @@ check_java() {
 }
 
 check_python() {
-  python3 -c 'import dateutil, pydantic, typing_extensions, urllib3' 2>/dev/null || return 10
+  if [ "$(cat "$python/installed" 2>/dev/null)" != "${python_packages[*]}" ]; then
+    command -v micromamba >/dev/null || return 10
+    rm -rf "$python"
+    micromamba create -q -y -p "$python" -c conda-forge "${python_packages[@]}" || return 1
+    echo "${python_packages[*]}" >"$python/installed"
+  fi
+  local program=$programs/round_trip.py
   generate python python &&
-    PYTHONPATH=$work/python python3 "$programs/round_trip.py" "$url"
+    "$python/bin/ruff" check --no-cache --line-length 120 "$program" &&
+    "$python/bin/ruff" format --no-cache --line-length 120 --diff "$program" &&
+    MYPYPATH=$work/python "$python/bin/mypy" --strict --follow-imports silent --cache-dir "$work/mypy" "$program" &&
+    PYTHONPATH=$work/python "$python/bin/python" "$program" "$url"
 }
 
 check_typescript() {
@@ -57,7 +70,7 @@ rm -rf "$work"
 mkdir -p "$work"
 curl -sSf "$url/openapi" -o "$work/openapi.json"
 "$java" -Xmx700m -jar "$generator" validate -i "$work/openapi.json" >&2
-for language in java python typescript; do
+for language in ${LANGUAGES:-java python typescript}; do
   status=0
   "check_$language" || status=$?
   case $status in
