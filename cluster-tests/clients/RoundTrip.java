@@ -24,11 +24,16 @@ public final class RoundTrip {
     new MetadataApi(client).createTopicShort(new CreateTopicRequest().topicName("java"));
     ProduceRecord sent = new ProduceRecord().key("user-7").value(Map.of("amount", 12));
     new RecordsApi(client).produce("java", new ProduceRequest().records(List.of(sent)), null, null, null, null,
-        "round-trip");
+        "round-trip", null, null, null, null, null);
+    String events = new RecordsApi(client).searchRecords("java", null, null, null, null, null, null, null, null, null,
+        null, null, null, null, null);
+    if (!events.contains("{\"amount\":12}")) {
+      throw new AssertionError("found " + events);
+    }
     consumers.createConsumer("java",
         new CreateConsumerRequest().name("reader").format(FormatEnum.JSON).autoOffsetReset("earliest"));
     consumers.subscribe("java", "reader", new SubscriptionRequest().topics(List.of("java")));
-    List<Record> records = consumers.poll("java", "reader", 10_000, null);
+    List<Record> records = consumers.poll("java", "reader", 10_000, null, null, null, null, null, null);
     consumers.deleteConsumer("java", "reader");
     if (records.size() != 1 || !Map.of("amount", 12).equals(records.get(0).getValue())) {
       throw new AssertionError("read " + records);
