@@ -47,6 +47,11 @@ final class FaultySegmentFile implements SegmentFile {
   }
 
   @Override
+  public synchronized long modifiedMs() throws IOException {
+    return tailLength > 0 ? Long.MAX_VALUE : disk.modifiedMs();
+  }
+
+  @Override
   public void append(ByteBuffer source) throws IOException {
     faults.beforeWrite(directory);
     write(source);

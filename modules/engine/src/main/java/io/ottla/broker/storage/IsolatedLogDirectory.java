@@ -50,6 +50,11 @@ public final class IsolatedLogDirectory extends DecoratedLogDirectory {
     }
 
     @Override
+    public long modifiedMs() throws IOException {
+      return io.read(disk::modifiedMs);
+    }
+
+    @Override
     public void append(ByteBuffer source) throws IOException {
       io.run(() -> disk.append(source));
     }

@@ -9,6 +9,7 @@ import java.nio.channels.AsynchronousCloseException;
 import java.nio.channels.ClosedChannelException;
 import java.nio.channels.FileChannel;
 import java.nio.file.Files;
+import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 import java.nio.file.StandardOpenOption;
@@ -82,6 +83,15 @@ final class NioSegmentFile implements SegmentFile, JournalFile {
   @Override
   public long size() {
     return size;
+  }
+
+  @Override
+  public long modifiedMs() throws IOException {
+    try {
+      return Files.getLastModifiedTime(path).toMillis();
+    } catch (NoSuchFileException renamedMeanwhile) {
+      return Long.MAX_VALUE;
+    }
   }
 
   @Override

@@ -8,16 +8,21 @@ import io.ottla.broker.log.epoch.EpochEnd;
 import io.ottla.broker.log.epoch.EpochEntry;
 import io.ottla.broker.log.segment.SegmentNames;
 import io.ottla.broker.log.segment.TimeIndex;
+import io.ottla.broker.storage.NioLogDirectory;
 import io.ottla.common.error.ErrorCode;
 import io.ottla.common.error.OttlaException;
 import io.ottla.common.id.TopicIdPartition;
 import io.ottla.common.record.AppendLimits;
 import io.ottla.common.record.RecordBatches;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.util.HashSet;
 import java.util.List;
 import java.util.UUID;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
 
 /** The log start moves forward, by age, by size, and by order (P40); segments roll by time and by index (P4). */
 class RetentionTest {
@@ -86,6 +91,25 @@ class RetentionTest {
     assertThatThrownBy(() -> log.reader().read(start - 1, 100, Long.MAX_VALUE)).isInstanceOfSatisfying(
         OttlaException.class,
         e -> assertThat(e.code()).isEqualTo(ErrorCode.OFFSET_TRIMMED));
+  }
+
+  /** KAFKA-20609. */
+  @Test
+  void aFutureTimestampDelaysOnlyTheRetentionOfTheWholeLog(@TempDir Path root) throws IOException {
+    long hourMs = 3_600_000;
+    store = new LogStore(NioLogDirectory.open(root, "cluster", 1, new UUID(9, 9)), CONFIG);
+    log = newLog();
+    long writtenMs = Files.getLastModifiedTime(root).toMillis();
+    long futureMs = writtenMs + 365 * 24 * hourMs;
+    log.appender().appendAsLeader(Batches.at(futureMs, "early"), log.latestEpoch(), futureMs);
+    append(NOW, 23);
+    log.updateConfig(LogConfigs.with(CONFIG, new Retention(hourMs, -1, 0, age(hourMs))));
+
+    assertThat(RetentionPlan.ofLocal(log, 24, writtenMs + hourMs / 2).startOffset()).isZero();
+    assertThat(RetentionPlan.ofLocal(log, 24, writtenMs + 2 * hourMs).startOffset()).isEqualTo(24);
+    assertThat(RetentionPlan.ofLocal(log, 12, writtenMs + 2 * hourMs).startOffset()).isBetween(1L, 12L);
+    assertThat(RetentionPlan.of(log, 24, writtenMs + 2 * hourMs).startOffset()).isZero();
+    store.closeCleanly(1);
   }
 
   @Test

@@ -19,6 +19,11 @@ import java.util.Objects;
  * @param held whether the next segment has expired, and stays only because of a {@link Hold}
  */
 public record RetentionPlan(long startOffset, boolean rolled, boolean held) {
+  @FunctionalInterface
+  private interface AgeRule {
+    boolean isOlder(Segment segment, int size, long maxAgeMs, long nowMs) throws IOException;
+  }
+
   /** Returns false if time-based retention has nothing to delete. Reads no file. */
   public static boolean mayHaveExpired(PartitionLog log, long nowMs) {
     LogView view = log.segments().view();
@@ -40,7 +45,7 @@ public record RetentionPlan(long startOffset, boolean rolled, boolean held) {
   public static RetentionPlan of(PartitionLog log, long highWatermark, long nowMs, Hold hold) {
     Retention retention = log.config().retention();
     return log.segments().reading("cannot check for expired segments",
-        view -> of(view, retention, highWatermark, nowMs, hold));
+        view -> of(view, retention, highWatermark, nowMs, hold, RetentionPlan::isOlder));
   }
 
   /**
@@ -51,7 +56,7 @@ public record RetentionPlan(long startOffset, boolean rolled, boolean held) {
   public static RetentionPlan ofLocal(PartitionLog log, long uploadedEnd, long nowMs) {
     Retention local = Objects.requireNonNullElse(log.config().retention().local(), Retention.KEEP_ALL);
     return log.segments().reading("cannot check for expired segments",
-        view -> of(view, local, uploadedEnd, nowMs, Hold.NONE));
+        view -> of(view, local, uploadedEnd, nowMs, Hold.NONE, RetentionPlan::isOlderOnDisk));
   }
 
   /**
@@ -77,8 +82,8 @@ public record RetentionPlan(long startOffset, boolean rolled, boolean held) {
    * Computes the plan for a view. Deletion is permanent, so a segment that has expired according to its time index is
    * also checked against its batch headers.
    */
-  private static RetentionPlan of(LogView view, Retention retention, long highWatermark, long nowMs, Hold hold)
-      throws IOException {
+  private static RetentionPlan of(LogView view, Retention retention, long highWatermark, long nowMs, Hold hold,
+      AgeRule age) throws IOException {
     Segment[] segments = view.segments();
     long start = view.logStartOffset();
     long excess = retention.maxBytes() < 0 ? -1 : view.sizeInBytes() - retention.maxBytes();
@@ -90,7 +95,7 @@ public record RetentionPlan(long startOffset, boolean rolled, boolean held) {
         return new RetentionPlan(start, false, false);
       }
       long maxAgeMs = exceedsSize ? 0 : hold.maxAgeMs(view.endOf(i), retention.maxAgeMs());
-      if (!exceedsSize && !isOlder(segments[i], view.sizeOf(i), maxAgeMs, nowMs)) {
+      if (!exceedsSize && !age.isOlder(segments[i], view.sizeOf(i), maxAgeMs, nowMs)) {
         return new RetentionPlan(start, false,
             maxAgeMs > retention.maxAgeMs() && mayBeOlder(segments[i], retention.maxAgeMs(), nowMs));
       }
@@ -98,6 +103,11 @@ public record RetentionPlan(long startOffset, boolean rolled, boolean held) {
       start = view.endOf(i);
     }
     return new RetentionPlan(start, segments.length > 0, false);
+  }
+
+  /** The file's time also counts, so that a future or missing timestamp does not keep uploaded segments on the disk. */
+  private static boolean isOlderOnDisk(Segment segment, int size, long maxAgeMs, long nowMs) throws IOException {
+    return segment.file().modifiedMs() < nowMs - maxAgeMs || isOlder(segment, size, maxAgeMs, nowMs);
   }
 
   private static boolean mayBeOlder(Segment segment, long maxAgeMs, long nowMs) {

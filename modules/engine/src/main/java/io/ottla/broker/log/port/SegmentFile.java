@@ -15,6 +15,11 @@ public interface SegmentFile extends AutoCloseable {
 
   long size() throws IOException;
 
+  /** Returns the wall-clock time of the last write, or {@link Long#MAX_VALUE} if it is unknown. */
+  default long modifiedMs() throws IOException {
+    return Long.MAX_VALUE;
+  }
+
   /**
    * Appends all remaining bytes of {@code source}.
    *
