@@ -2,7 +2,10 @@ package io.ottla.broker.boot;
 
 import io.ottla.broker.admin.AdminFacade;
 import io.ottla.broker.admin.AdminGatewayFactory;
+import io.ottla.broker.checkpoint.AdoptionAdmin;
+import io.ottla.broker.checkpoint.SourceFence;
 import io.ottla.broker.http.api.restore.RestoredTopicsController;
+import io.ottla.broker.remote.bucket.Bucket;
 import io.ottla.broker.remote.store.Manifests;
 import io.ottla.broker.restore.RestoreFacade;
 import io.ottla.broker.restore.TopicRestorer;
@@ -22,6 +25,13 @@ class RemoteRestoreWiring {
       ObjectProvider<RandomSource> random) {
     Manifests manifests = bucket.getIfAvailable();
     return new RestoreFacade(admins,
-        manifests == null ? null : new TopicRestorer(manifests, gateways.admin(List.of()), random.getObject()));
+        manifests == null ? null : new TopicRestorer(manifests, gateways.admin(List.of()), random.getObject(),
+            new SourceFence(manifests.bucket())::recordRestore));
+  }
+
+  @Bean
+  AdoptionAdmin adoptionAdmin(AdminFacade admins, ObjectProvider<Bucket> buckets) {
+    Bucket bucket = buckets.getIfAvailable();
+    return new AdoptionAdmin(admins, bucket == null ? null : new SourceFence(bucket));
   }
 }

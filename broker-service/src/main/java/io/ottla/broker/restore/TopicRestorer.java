@@ -18,6 +18,7 @@ import io.ottla.common.wire.admin.RaiseProducerIdRequest;
 import io.ottla.common.wire.admin.RestoreTopicRequest;
 import java.util.List;
 import java.util.UUID;
+import java.util.function.BiConsumer;
 import java.util.function.IntFunction;
 import java.util.stream.Gatherers;
 import java.util.stream.IntStream;
@@ -35,16 +36,24 @@ public final class TopicRestorer {
   private final ManifestChooser chooser;
   private final AdminGateway controller;
   private final RandomSource random;
+  private final BiConsumer<String, String> beforeFirstTopic;
 
   /** A partition without its manifest, because those of all partitions may not fit in the heap. */
   private record Prepared(RemoteLog log, int leaderEpoch, RestoredLog restored) {}
 
-  /** @param controller sends requests as the broker itself */
-  public TopicRestorer(Manifests manifests, AdminGateway controller, RandomSource random) {
+  /**
+   * Creates the restorer of a broker.
+   *
+   * @param controller sends requests as the broker itself
+   * @param beforeFirstTopic receives the ids of this cluster and of a source from which it has no topic yet
+   */
+  public TopicRestorer(Manifests manifests, AdminGateway controller, RandomSource random,
+      BiConsumer<String, String> beforeFirstTopic) {
     this.manifests = manifests;
     this.chooser = new ManifestChooser(manifests);
     this.controller = controller;
     this.random = random;
+    this.beforeFirstTopic = beforeFirstTopic;
   }
 
   /** Returns the logs that {@link #create} would give the topic. */
@@ -54,6 +63,9 @@ public final class TopicRestorer {
 
   List<RestoredLog> create(MetadataImage image, String clusterId, CreateTopicRequest topic, SourceTopic source,
       long nextProducerId) {
+    if (!image.remote().sourceClusters().contains(source.origin().clusterId())) {
+      beforeFirstTopic.accept(clusterId, source.origin().clusterId());
+    }
     UUID id = random.nextUuid();
     long generation = image.index();
     List<Prepared> partitions = forEach(source, partition -> {

@@ -44,7 +44,7 @@ class TopicRestorerTest {
       sent.add(request);
       return null;
     }
-  }, new SecureRandomSource());
+  }, new SecureRandomSource(), (_, _) -> {});
 
   /** Appends objects of ten offsets each, and stores the manifest. */
   private Manifest upload(String directory, Manifest before, int objects, int epoch, long generation) {

@@ -54,10 +54,14 @@ public final class StorageCommand extends CommandGroup {
   static final class Adopt extends ClientCommand {
     @Parameters(paramLabel = "CLUSTER_ID", description = "The ID of the cluster that was restored.")
     private String source = "";
+    @Option(names = "--force", description = "Adopt although the source has a newer checkpoint than the restored one, "
+        + "or another cluster has adopted it.")
+    private boolean force;
 
     @Override
     public Integer call() {
-      client().change("POST", "/storage/sources/" + ClusterClient.segment(source) + "/adopt", "");
+      client().change("POST",
+          "/storage/sources/" + ClusterClient.segment(source) + "/adopt" + (force ? "?force=true" : ""), "");
       console().print("adopted the objects of cluster " + source);
       return ExitCode.OK;
     }

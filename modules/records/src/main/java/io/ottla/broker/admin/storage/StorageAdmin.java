@@ -14,7 +14,6 @@ import io.ottla.common.metadata.remote.BucketIdentity;
 import io.ottla.common.metadata.remote.RemoteTopic;
 import io.ottla.common.security.AclOperation;
 import io.ottla.common.time.MonotonicClock;
-import io.ottla.common.wire.admin.AdoptClusterRequest;
 import io.ottla.common.wire.replica.StorageMessages.LeaderStatus;
 import io.ottla.common.wire.replica.StorageMessages.StatusRequest;
 import java.time.Duration;
@@ -109,12 +108,6 @@ public final class StorageAdmin {
       new StorageSync(cluster, nodes, clock, timeout).run();
       return true;
     });
-  }
-
-  /** Confirms that the source of a restore is gone, so that retention and deletion apply to its objects. */
-  public void adopt(String clusterId) {
-    require(AclOperation.ALTER);
-    cluster.administer(new AdoptClusterRequest(clusterId));
   }
 
   private void require(AclOperation operation) {

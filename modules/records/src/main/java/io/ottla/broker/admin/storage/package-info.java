@@ -1,4 +1,4 @@
-/** The operations of {@code ottla storage}: status, sync and adoption. */
+/** The operations of {@code ottla storage}: status and sync. */
 @NullMarked
 package io.ottla.broker.admin.storage;
 

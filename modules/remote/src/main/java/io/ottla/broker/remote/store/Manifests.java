@@ -1,12 +1,12 @@
 package io.ottla.broker.remote.store;
 
 import io.ottla.broker.remote.bucket.Bucket;
-import io.ottla.broker.remote.bucket.BucketException.Reason;
 import io.ottla.broker.remote.bucket.BucketException;
+import io.ottla.broker.remote.bucket.BucketException.Reason;
 import io.ottla.broker.remote.bucket.Content;
 import io.ottla.broker.remote.format.Manifest;
-import io.ottla.broker.remote.format.ObjectKeys.Name;
 import io.ottla.broker.remote.format.ObjectKeys;
+import io.ottla.broker.remote.format.ObjectKeys.Name;
 import io.ottla.broker.remote.format.ObjectMeta;
 import io.ottla.broker.remote.format.Page;
 import io.ottla.broker.remote.format.PageEntry;
@@ -66,6 +66,10 @@ public final class Manifests {
     this.bucket = bucket;
     this.cacheBytes = cacheBytes;
     this.pageObjects = pageObjects;
+  }
+
+  public Bucket bucket() {
+    return bucket;
   }
 
   public Manifest load(String key) {
@@ -221,7 +225,7 @@ public final class Manifests {
     }
   }
 
-  private List<RemoteObject> uncachedPage(PageEntry entry) {
+  List<RemoteObject> uncachedPage(PageEntry entry) {
     forget(entry.key());
     return page(entry);
   }

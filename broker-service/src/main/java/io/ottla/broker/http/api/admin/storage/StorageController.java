@@ -2,11 +2,13 @@ package io.ottla.broker.http.api.admin.storage;
 
 import io.ottla.broker.admin.storage.StorageAdmin;
 import io.ottla.broker.admin.storage.StorageOverview;
+import io.ottla.broker.checkpoint.AdoptionAdmin;
 import io.ottla.broker.http.api.MediaTypes;
 import io.ottla.broker.http.api.docs.ApiDoc;
 import io.ottla.broker.http.api.docs.ErrorResponse;
 import io.ottla.broker.http.api.v3.Resources;
 import io.ottla.broker.http.api.v3.Resources.Metadata;
+import io.ottla.broker.security.RequestContext;
 import io.ottla.common.error.ErrorCode;
 import io.ottla.common.metadata.remote.RemoteImage;
 import io.ottla.common.metadata.remote.RemoteLog;
@@ -37,6 +39,12 @@ import org.springframework.web.bind.annotation.RestController;
 @RequestMapping(path = "/v3/clusters/{cluster}/storage", produces = MediaTypes.JSON)
 public final class StorageController {
   private static final long MAX_TIMEOUT_MS = 3_600_000;
+
+  private final AdoptionAdmin adoptions;
+
+  public StorageController(AdoptionAdmin adoptions) {
+    this.adoptions = adoptions;
+  }
 
   @Operation(operationId = "describeStorage", summary = "Get the state of tiered storage", description = """
       Every broker tests the bucket and reports the partitions that it leads. The response omits the topics that the \
@@ -75,12 +83,17 @@ public final class StorageController {
   @Operation(operationId = "adoptStorage", summary = "Take over the objects of the cluster that was restored",
       description = """
           Confirms that the source cluster is gone. Retention and deletion then apply to the objects of its restored \
-          topics, which cannot be undone. Returns 400 if no topic was restored from this cluster.""")
+          topics, which cannot be undone. A source that runs again uploads and deletes nothing. Returns 400 if no \
+          topic was restored from this cluster, and 409 if the source has a newer checkpoint than the restored one, \
+          or another cluster has adopted it.""")
   @ApiResponse(responseCode = "204", description = "The source cluster is adopted.")
+  @ApiDoc(errors = ErrorResponse.CONFLICT)
   @PostMapping("/sources/{source}/adopt")
   @ResponseStatus(HttpStatus.NO_CONTENT)
-  void adopt(StorageAdmin storage, @Parameter(description = "The source cluster's id.") @PathVariable String source) {
-    storage.adopt(source);
+  void adopt(RequestContext context, @Parameter(description = "The source cluster's id.") @PathVariable String source,
+      @Parameter(description = "Adopts the objects although another cluster may still use them.") @RequestParam(
+          defaultValue = "false") boolean force) {
+    adoptions.adopt(context, source, force);
   }
 
   @ApiDoc(example = """
