@@ -1,7 +1,7 @@
 package io.ottla.broker.restore;
 
 import io.ottla.broker.admin.AdminGateway;
-import io.ottla.broker.remote.bucket.BucketException;
+import io.ottla.broker.remote.copy.RepairedCopy;
 import io.ottla.broker.remote.format.Manifest;
 import io.ottla.broker.remote.format.ObjectKeys;
 import io.ottla.broker.remote.store.Manifests;
@@ -75,11 +75,10 @@ public final class TopicRestorer {
       if (manifest.endOffset() == 0) {
         return new Prepared(RemoteLog.none(generation), epoch, choice.log());
       }
+      String directory = ObjectKeys.directory(clusterId, new TopicIdPartition(id, partition));
       // A tiered log needs a manifest of its own, from which this cluster can be restored in turn.
-      Manifests.Stored stored = choice.key() != null && source.kind() == RemoteTopic.Kind.COPY
-          ? new Manifests.Stored(choice.key(), manifest)
-          : manifests.write(ObjectKeys.directory(clusterId, new TopicIdPartition(id, partition)), epoch, 0, generation,
-              manifest, random::nextLong);
+      Manifests.Stored stored = source.kind() == RemoteTopic.Kind.COPY ? copyToDownload(choice, directory, generation)
+          : manifests.write(directory, epoch, 0, generation, manifest, random::nextLong);
       return new Prepared(stored.toLog(generation), epoch, choice.log());
     });
     int leaderEpoch = partitions.stream().mapToInt(Prepared::leaderEpoch).max().orElse(0);
@@ -89,6 +88,11 @@ public final class TopicRestorer {
     controller.administer(new RestoreTopicRequest(topic.withId(id, image.index()), leaderEpoch, source.kind(),
         generation, source.origins(), partitions.stream().map(Prepared::log).toList()));
     return partitions.stream().map(Prepared::restored).toList();
+  }
+
+  private Manifests.Stored copyToDownload(Choice choice, String directory, long generation) {
+    return choice.key() != null && choice.intact() ? new Manifests.Stored(choice.key(), choice.manifest())
+        : new RepairedCopy(manifests, directory, generation, random::nextLong).write(choice.manifest(), choice.gaps());
   }
 
   /** Returns the restored logs of a topic that an earlier request has created. Rejects any other topic. */
@@ -106,15 +110,9 @@ public final class TopicRestorer {
 
   /** The metadata does not keep the end of a download, and the source's copy is deleted after an adoption. */
   RestoredLog describeCopy(SourceTopic source, int partition, boolean adopted) {
-    try {
-      RestoredLog found = chooser.choose(source, partition).log();
-      if (found.loss() == null || !adopted) {
-        return found;
-      }
-    } catch (BucketException e) {
-      if (e.reason() != BucketException.Reason.CORRUPT) {
-        throw e;
-      }
+    RestoredLog found = chooser.choose(source, partition).log();
+    if (found.loss() == null || !adopted) {
+      return found;
     }
     SourceTopic.Log log = source.logs().get(partition);
     return new RestoredLog(log.startOffset(), log.endOffset(), 0, null, null);

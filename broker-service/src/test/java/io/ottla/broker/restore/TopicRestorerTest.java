@@ -136,14 +136,36 @@ class TopicRestorerTest {
   }
 
   @Test
-  void noTopicIsCreatedWithoutACompleteManifestOrWhileTheBucketFails() {
+  void noTopicIsCreatedWhileTheBucketFails() {
     upload(2);
     try (var _ = bucket.fail(BucketException.Reason.UNAVAILABLE, _ -> true)) {
       assertThatThrownBy(() -> create(tiered(0, 20))).isInstanceOf(BucketException.class);
     }
-    lose(0, 3);
-    assertThatThrownBy(() -> create(tiered(0, 20))).hasMessageContaining("is complete");
     assertThat(sent).isEmpty();
+  }
+
+  @Test
+  void aLogWithAMissingObjectIsCreatedAndARepeatedRestoreNamesTheOffsets() {
+    upload(4);
+    lose(0, 3);
+    SourceTopic source = tiered(0, 40);
+
+    RemoteLog log = create(source).logs().getFirst();
+
+    assertThat(List.of(log.startOffset(), log.endOffset())).containsExactly(0L, 40L);
+    assertThat(new ManifestChooser(manifests).restoredPart(log, "new", source.logs().getFirst()).loss())
+        .contains("offsets 0 to 9 are missing", "50002");
+  }
+
+  @Test
+  void aCopyWithAMissingObjectGetsACompleteManifestOutsideTheSource() {
+    upload(DIRECTORY + "copy/", Manifest.empty(0), 3, 3, GENERATION);
+    bucket.remove(bucket.keys().getFirst());
+
+    RemoteLog log = create(new SourceTopic(Kind.COPY, List.of(SOURCE), tiered(0, 30).logs())).logs().getFirst();
+
+    assertThat(log.manifest()).startsWith("new/").contains("/0/detached-manifest-");
+    manifests.verify(manifests.load(Objects.requireNonNull(log.manifest())));
   }
 
   @Test

@@ -134,6 +134,11 @@ public final class ObjectMeta {
     return lastPositionWhere(entry -> bytes.getLong(entry + 2 * Long.BYTES) < timestamp);
   }
 
+  /** Returns the largest timestamp before the last indexed batch, or -1 if there is none. */
+  public long maxIndexedTimestamp() {
+    return bytes.getLong(epochsAt - Long.BYTES);
+  }
+
   private long lastPositionWhere(IntPredicate matches) {
     int low = 0;
     int high = bytes.getInt(INDEX_ENTRIES) - 1;

@@ -13,6 +13,7 @@ import java.util.zip.CRC32C;
 public final class ObjectMetaBuilder {
   public static final int DEFAULT_CHUNK_BYTES = 1024 * 1024;
   private static final int INDEX_ENTRIES_PER_CHUNK = 16;
+  public static final int DEFAULT_INDEX_BYTES = DEFAULT_CHUNK_BYTES / INDEX_ENTRIES_PER_CHUNK;
 
   private record IndexEntry(long offset, long position, long maxTimestampBefore) {}
 

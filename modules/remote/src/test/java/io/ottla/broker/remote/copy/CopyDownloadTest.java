@@ -13,7 +13,11 @@ import io.ottla.broker.partition.OffsetSpec;
 import io.ottla.broker.partition.Partition;
 import io.ottla.broker.partition.ReadOutcome;
 import io.ottla.broker.partition.ReplicaChoice;
+import io.ottla.broker.remote.format.Manifest;
 import io.ottla.broker.remote.format.ObjectKeys;
+import io.ottla.broker.remote.format.RemoteObject;
+import io.ottla.broker.remote.store.Gap;
+import io.ottla.broker.remote.store.Manifests;
 import io.ottla.common.error.ErrorCode;
 import io.ottla.common.memory.HeldMemory;
 import io.ottla.common.metadata.MetadataRecord.RemoteRecord;
@@ -22,6 +26,8 @@ import io.ottla.common.metadata.remote.RemoteOrigin;
 import io.ottla.common.record.Compression;
 import java.util.List;
 import java.util.Map;
+import java.util.NavigableMap;
+import java.util.Objects;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicReference;
@@ -166,6 +172,28 @@ class CopyDownloadTest {
     assertThatThrownBy(target::download).hasMessageContaining(first + " is not in the bucket");
     assertThat(target.replicas.log().logEndOffset()).isZero();
     assertThat(target.view().download()).isNotNull();
+  }
+
+  @ParameterizedTest
+  @ValueSource(ints = {0, 20, 39})
+  void aRepairedCopyLacksOnlyTheRecordsOfItsMissingObject(int offset) {
+    source.fill("a", 40);
+    CopiedPartition target = restored();
+    NavigableMap<Long, String> expected = source.copied();
+    Manifests manifests = new Manifests(source.bucket, 0);
+    Manifest copy = manifests.load(Objects.requireNonNull(source.view().log().manifest()));
+    RemoteObject lost = Objects.requireNonNull(manifests.objectAt(copy, offset));
+    source.bucket.remove(lost.key());
+    expected.subMap(lost.baseOffset(), lost.endOffset()).clear();
+
+    RemoteLog repaired = new RepairedCopy(manifests, ObjectKeys.directory("target", target.replicas.id()), 1, () -> 1)
+        .write(copy, Gap.findAll(manifests, copy)).toLog(1);
+    target.replicas.change(new RemoteRecord.Download(target.replicas.id().topicId(), 0, repaired));
+    interrupt(target);
+    target.download();
+
+    assertThat(target.replicas.records(1)).isEqualTo(expected);
+    assertThat(target.replicas.write("next=1")).isEqualTo(40);
   }
 
   @Test
