@@ -41,9 +41,10 @@ public final class Checkpointer implements CheckpointGate, RemoteTask, AutoClose
   private final long intervalMs;
   private final RemoteStatus status;
   private final ScheduledThreadPoolExecutor thread = NodeThreads.timer("ottla-cluster-checkpoint");
-  /** The bucket has a checkpoint with the metadata as of this index. */
+  /** The bucket has a checkpoint with the topics and schemas as of this index. */
   private volatile long coveredIndex = -1;
   // Only the thread uses the following fields.
+  private final TopicChanges changes = new TopicChanges();
   private long dueMs = Long.MIN_VALUE;
   private @Nullable OttlaException failure;
   private long failedMs;
@@ -70,6 +71,7 @@ public final class Checkpointer implements CheckpointGate, RemoteTask, AutoClose
 
   void tick() {
     MetadataImage image = view.image();
+    skipUnchanged(image);
     boolean isWriter =
         image.brokers().keySet().stream().filter(image::isActive).findFirst().orElse(-1) == view.brokerId();
     // A broker that has reported a problem also writes, until it can clear the report.
@@ -95,6 +97,7 @@ public final class Checkpointer implements CheckpointGate, RemoteTask, AutoClose
       return;
     }
     long covered = run(GATE_TIMEOUT_MS, () -> {
+      skipUnchanged(view.image());
       if (coveredIndex >= metadataIndex) {
         return coveredIndex;
       }
@@ -108,8 +111,16 @@ public final class Checkpointer implements CheckpointGate, RemoteTask, AutoClose
     }
   }
 
+  /** A checkpoint also serves the later indexes at which no topic or schema has changed. */
+  private void skipUnchanged(MetadataImage image) {
+    if (coveredIndex >= changes.observe(image)) {
+      coveredIndex = Math.max(coveredIndex, image.index());
+    }
+  }
+
   private long cover(long metadataIndex) throws InterruptedException {
     coveredIndex = Math.max(coveredIndex, writer.newestIndex());
+    skipUnchanged(view.image());
     if (coveredIndex < metadataIndex) {
       write(false);
     }

@@ -6,7 +6,14 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.ottla.broker.remote.bucket.BucketException;
 import io.ottla.broker.remote.bucket.MemoryBucket.Operation;
 import io.ottla.broker.remote.status.RemoteStatus;
+import io.ottla.common.metadata.ConfigResource;
+import io.ottla.common.metadata.MetadataRecord;
+import io.ottla.common.metadata.MetadataRecord.RemoteRecord;
+import io.ottla.common.metadata.remote.RemoteLog;
+import io.ottla.common.metadata.remote.RemoteTopic;
 import java.time.Duration;
+import java.util.List;
+import java.util.UUID;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
@@ -85,6 +92,25 @@ class CheckpointerTest {
   void aSyncEndsAtItsTimeoutIfTheBucketHangs() {
     try (var _ = cluster.bucket.hang(_ -> true)) {
       assertThatThrownBy(() -> second.sync(Duration.ofMillis(50))).hasMessageContaining("within 50 ms");
+    }
+  }
+
+  @Test
+  void theUploadsOfAllPartitionsShareOneCheckpointForEachChange() {
+    UUID id = cluster.log.create("wide", 200, 1, 2);
+    List<MetadataRecord> changes = List.of(new RemoteRecord.Topic(id, RemoteTopic.Kind.TIERED, 1, 1, List.of()),
+        new MetadataRecord.NextSchemaId(7),
+        new MetadataRecord.ConfigRecord(ConfigResource.topic("wide"), "retention.ms", "1000"),
+        new RemoteRecord.Topic(id, RemoteTopic.Kind.TIERED, 2, 1, List.of()));
+    for (MetadataRecord change : changes) {
+      cluster.log.add(change);
+      cluster.bucket.clearRequests();
+      second.tick();
+      for (int partition = 0; partition < 200; partition++) {
+        (partition % 2 == 0 ? first : second).await(cluster.log.end());
+        cluster.log.add(new RemoteRecord.Log(id, partition, new RemoteLog(1, "m", 0, cluster.log.end(), 0, 1)));
+      }
+      assertThat(cluster.bucket.count(Operation.PUT)).as("after %s", change).isEqualTo(1);
     }
   }
 }
