@@ -17,6 +17,7 @@ import io.ottla.broker.queue.QueueBackups;
 import io.ottla.broker.queue.QueueCallCodec;
 import io.ottla.broker.queue.QueueCoordinators;
 import io.ottla.broker.queue.QueueOwners;
+import io.ottla.broker.records.ClusterRecordGateway;
 import io.ottla.broker.remote.bucket.Bucket;
 import io.ottla.broker.remote.status.RemoteStatus;
 import io.ottla.broker.runtime.BrokerView;
@@ -49,7 +50,7 @@ class RemoteCheckpointWiring {
 
   @Bean
   StateSource checkpointSource(BrokerView view, GroupCoordinators groups, QueueCoordinators queues, QueueOwners owners,
-      StreamLoop peers, MemoryBudget budget, MonotonicClock clock, ObjectMapper json) {
+      ClusterRecordGateway records, StreamLoop peers, MemoryBudget budget, MonotonicClock clock, ObjectMapper json) {
     Function<Endpoint, CoordinatorClient> clients =
         at -> new CoordinatorClient(peers.to(at), view.clusterId(), null, budget);
     return new ClusterStateSource(
@@ -57,7 +58,7 @@ class RemoteCheckpointWiring {
         new QueueBackups(
             new CoordinatorRouter<>(InternalTopic.QUEUES, view, queues, clients.andThen(QueueCallCodec::remote), clock),
             owners),
-        new RestFormats(json));
+        records, new RestFormats(json));
   }
 
   @Bean(initMethod = "start")

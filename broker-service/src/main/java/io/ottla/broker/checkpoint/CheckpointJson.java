@@ -29,11 +29,14 @@ final class CheckpointJson {
   static final String GROUPS = "groups";
   static final String QUEUES = "queues";
   static final String SUBSCRIPTIONS = "subscriptions";
+  static final String COVERED_GROUPS = "covered_groups";
+  static final String COVERED_QUEUES = "covered_queues";
   static final String REGISTRY = "registry";
   /** Sentences that name the groups and queues whose progress is not current. */
   static final String STALE = "stale";
 
-  private static final Set<String> PACKED_LISTS = Set.of(TOPICS, GROUPS, QUEUES, SUBSCRIPTIONS);
+  private static final Set<String> PACKED_LISTS =
+      Set.of(TOPICS, GROUPS, QUEUES, SUBSCRIPTIONS, COVERED_GROUPS, COVERED_QUEUES);
   private static final ObjectMapper JSON = WireJson.mapper();
   private static final int HEAD_BYTES = head(new byte[0], 0).length;
 
@@ -60,6 +63,23 @@ final class CheckpointJson {
   static JsonNode unpack(JsonNode packed) {
     try {
       return JSON.readTree(text(packed));
+    } catch (IOException e) {
+      throw new UncheckedIOException(e);
+    }
+  }
+
+  /** Returns a text field of a packed object without building its tree, or an empty string. */
+  static String field(JsonNode packed, String name) {
+    try (JsonParser parser = JSON.createParser(text(packed))) {
+      parser.nextToken();
+      for (String field = parser.nextFieldName(); field != null; field = parser.nextFieldName()) {
+        parser.nextToken();
+        if (field.equals(name)) {
+          return parser.getText();
+        }
+        parser.skipChildren();
+      }
+      return "";
     } catch (IOException e) {
       throw new UncheckedIOException(e);
     }

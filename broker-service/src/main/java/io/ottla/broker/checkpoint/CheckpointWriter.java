@@ -9,6 +9,7 @@ import io.ottla.broker.runtime.BrokerView;
 import io.ottla.common.error.ErrorCode;
 import io.ottla.common.memory.MemoryBudget;
 import io.ottla.common.metadata.MetadataImage;
+import io.ottla.common.metadata.MetadataLevel;
 import io.ottla.common.metadata.QuorumRecovery;
 import io.ottla.common.metadata.TopicImage;
 import io.ottla.common.wire.WireJson;
@@ -18,6 +19,7 @@ import java.time.Instant;
 import java.util.List;
 import java.util.Set;
 import java.util.UUID;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -48,14 +50,16 @@ public final class CheckpointWriter {
   /** The newest checkpoint that is known to be intact and to belong to this cluster. */
   private @Nullable Known known;
 
-  private record Known(Name name, String digest) {}
+  /** @param currentMs the last time at which the checkpoint is known to have had the cluster's state */
+  private record Known(Name name, String digest, Coverage coverage, long currentMs) {}
 
   /**
    * @param index the bucket has a checkpoint with the metadata as of this index
    * @param complete whether every coordinator has responded
    * @param problems names the offsets and positions that are outdated or missing
+   * @param coverage null below metadata level 5, or if another broker has written a later checkpoint
    */
-  record Result(long index, boolean complete, List<String> problems) {}
+  record Result(long index, boolean complete, List<String> problems, @Nullable Coverage coverage) {}
 
   /** @param maxProgressBytes limits the group offsets and unsettled records, which the metadata's limits do not */
   public CheckpointWriter(CheckpointStore store, BrokerView view, StateSource source, CheckpointSecrets secrets,
@@ -95,14 +99,24 @@ public final class CheckpointWriter {
       Loaded previous = store.firstValid(clusterId, names, memory::growFor);
       progress.completeFrom(previous == null ? CheckpointJson.object() : previous.json());
     }
-    Result result = new Result(image.index(), complete, progress.problems());
     if (newest != null && (newest.name().index() > image.index()
         || (!awaitTransactions && isConcurrent(newest.name(), image.index(), begunMs)))) {
-      return result; // Another broker has written a checkpoint that began later.
+      // Another broker has written a checkpoint that began later.
+      return new Result(image.index(), complete, progress.problems(), null);
     }
     ObjectNode checkpoint = state(clusterId, image, progress);
     String digest = Hmac.digest(WireJson.write(checkpoint));
-    if (newest == null || !newest.digest().equals(digest)) {
+    boolean tracksUploads = image.level() >= MetadataLevel.RELEASE_0_4;
+    Coverage coverage = tracksUploads ? coverage(newest, progress.digest(), image, begunMs) : Coverage.NONE;
+    if (newest != null && newest.digest().equals(digest) && newest.coverage().equals(coverage)) {
+      known = complete ? new Known(newest.name(), digest, coverage, begunMs) : newest;
+    } else {
+      if (tracksUploads) {
+        AtomicLong loadedBytes = new AtomicLong();
+        coverage = new CoveredSections(names,
+            some -> store.firstValid(clusterId, some, size -> memory.growFor(loadedBytes.addAndGet(size))),
+            maxProgressBytes).addTo(checkpoint, image, coverage);
+      }
       // A slow clock must not place this checkpoint before an older one with the same index.
       long timeMs = names.stream().filter(name -> name.index() == image.index()).mapToLong(name -> name.timeMs() + 1)
           .reduce(begunMs, Math::max);
@@ -110,13 +124,25 @@ public final class CheckpointWriter {
           .put("begun_at", Instant.ofEpochMilli(begunMs).toString());
       secrets.addEncrypted(checkpoint, image.security());
       Name written = store.put(clusterId, image.index(), timeMs, checkpoint);
-      known = new Known(written, digest);
+      known = new Known(written, digest, coverage, begunMs);
       // A recovery may have lost topics that only the older checkpoints have.
       if (!QuorumRecovery.inProgress(image)) {
-        prune(written, names);
+        prune(written, names, coverage);
       }
     }
-    return result;
+    return new Result(image.index(), complete, progress.problems(), tracksUploads ? coverage : null);
+  }
+
+  /** Adds a cut if the positions have changed, and compares the pending cuts with the uploads. */
+  private Coverage coverage(@Nullable Known newest, String positions, MetadataImage image, long begunMs)
+      throws InterruptedException {
+    Coverage coverage = newest == null ? Coverage.NONE.followedBy(positions, begunMs, "", 0) : newest.coverage();
+    if (newest != null && !coverage.digest().equals(positions)) {
+      coverage = coverage.followedBy(positions, begunMs, newest.name().key(), newest.currentMs());
+    }
+    // An older image could lack an output topic, or name a deposed leader whose high watermark is too low.
+    return coverage.pending().isEmpty() || !view.catchUp(METADATA_WAIT) ? coverage
+        : coverage.updatedWith(UploadBacklog.read(source, image, view.image()));
   }
 
   /** A slow periodic write must not replace the offsets of a sync that another broker has completed meanwhile. */
@@ -137,9 +163,9 @@ public final class CheckpointWriter {
     return checkpoint;
   }
 
-  private void prune(Name written, List<Name> others) {
+  private void prune(Name written, List<Name> others, Coverage coverage) {
     try {
-      store.prune(written, others);
+      store.prune(written, others.stream().filter(name -> !coverage.needs(name.key())).toList());
     } catch (BucketException e) {
       LOG.warn("event=cluster_checkpoint_prune_failed error=\"{}\"", e.getMessage());
     }
@@ -164,7 +190,9 @@ public final class CheckpointWriter {
             + CheckpointStore.directory(view.clusterId()) + " in the bucket.");
       }
     }
-    known = loaded == null ? null : new Known(loaded.name(), loaded.json().path(DIGEST).asText());
+    known = loaded == null ? null
+        : new Known(loaded.name(), loaded.json().path(DIGEST).asText(), Coverage.of(loaded.json()),
+            loaded.name().timeMs());
     return known;
   }
 

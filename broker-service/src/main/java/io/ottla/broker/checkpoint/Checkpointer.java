@@ -163,6 +163,11 @@ public final class Checkpointer implements CheckpointGate, RemoteTask, AutoClose
     long begunMs = view.recordTimeMs();
     CheckpointWriter.Result result = writer.write(awaitTransactions);
     coveredIndex = Math.max(coveredIndex, result.index());
+    Coverage coverage = result.coverage();
+    if (coverage != null) {
+      status.positionsChecked(begunMs, coverage.pending().isEmpty() ? begunMs : coverage.coveredMs(),
+          coverage.heldBy());
+    }
     if (result.problems().isEmpty()) {
       status.checkpointed(begunMs);
     } else {

@@ -14,19 +14,26 @@ import io.ottla.broker.queue.QueueAdmin;
 import io.ottla.broker.queue.QueueBackups;
 import io.ottla.broker.queue.QueueCall;
 import io.ottla.broker.queue.core.Checkpoint;
+import io.ottla.broker.records.RecordGateway;
+import io.ottla.broker.records.fetch.PartitionOffsets;
 import io.ottla.broker.registry.RegistryExport;
 import io.ottla.broker.runtime.Futures;
+import io.ottla.common.memory.HeldMemory;
 import io.ottla.common.metadata.MetadataImage;
+import io.ottla.common.metadata.TopicImage;
 import io.ottla.common.metadata.queue.QueueDefinition;
 import java.util.List;
+import java.util.Map;
+import java.util.stream.IntStream;
 
-/** Reads the state from the coordinators on all brokers. */
+/** Reads the state from the coordinators and leaders on all brokers. */
 public final class ClusterStateSource implements StateSource {
   private static final RetryPolicy POLICY = RetryPolicy.query(5_000, 2_000, RetryPolicy::isTransient);
   private static final long TRANSACTION_WAIT_MS = 1_000;
 
   private final CoordinatorRouter<GroupCalls> groups;
   private final QueueBackups queues;
+  private final RecordGateway records;
   private final Formats formats;
 
   /** The JSON of the REST API, which backups also store. */
@@ -38,9 +45,11 @@ public final class ClusterStateSource implements StateSource {
     JsonNode registry(RegistryExport export);
   }
 
-  public ClusterStateSource(CoordinatorRouter<GroupCalls> groups, QueueBackups queues, Formats formats) {
+  public ClusterStateSource(CoordinatorRouter<GroupCalls> groups, QueueBackups queues, RecordGateway records,
+      Formats formats) {
     this.groups = groups;
     this.queues = queues;
+    this.records = records;
     this.formats = formats;
   }
 
@@ -90,6 +99,13 @@ public final class ClusterStateSource implements StateSource {
       more.path("copies").forEach(record -> copies.add(CheckpointJson.pack(record)));
     }
     return progress;
+  }
+
+  @Override
+  public Map<Integer, PartitionOffsets> ranges(TopicImage topic) {
+    // The responses have no records, and clients that exhaust the memory budget must not hold the positions back.
+    return records.ranges(topic.name(), IntStream.range(0, topic.partitions().size()).boxed().toList(),
+        HeldMemory.unlimited());
   }
 
   @Override

@@ -12,6 +12,8 @@ import io.ottla.common.metadata.TopicImage;
 import io.ottla.common.metadata.queue.QueueDefinition;
 import io.ottla.common.metadata.queue.QueueImage;
 import io.ottla.common.metadata.queue.QueueKind;
+import io.ottla.common.wire.WireJson;
+import io.ottla.formats.security.Hmac;
 import java.util.Comparator;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -37,11 +39,11 @@ import java.util.stream.Stream;
  * their values from the previous checkpoint.
  */
 final class Progress {
+  static final String QUEUE_ID = "queue_id";
   private static final int CONCURRENT_COORDINATORS = 16;
   /** The heap that an unsettled record takes until its queue is packed. */
   private static final int UNSETTLED_BYTES = 128;
   private static final List<String> OFFSET_LISTS = List.of("offsets", "starts");
-  private static final String QUEUE_ID = "queue_id";
   private static final int MAX_NAMES = 20;
 
   private final StateSource source;
@@ -52,6 +54,7 @@ final class Progress {
   private final AtomicLong freeBytes;
   private final SortedMap<String, JsonNode> groups = new ConcurrentSkipListMap<>();
   private final Map<UUID, JsonNode> queues = new ConcurrentHashMap<>();
+  private final Set<UUID> consumedTopics = new ConcurrentSkipListSet<>();
   private final Set<Integer> unavailableGroupPartitions = new ConcurrentSkipListSet<>();
   private final SortedSet<String> staleQueues = new ConcurrentSkipListSet<>();
   private final SortedSet<String> omittedGroups = new ConcurrentSkipListSet<>();
@@ -87,7 +90,7 @@ final class Progress {
         .sorted(Comparator.comparing(QueueDefinition::name).thenComparing(QueueImage.OLDEST_FIRST));
   }
 
-  private static <T> void concurrently(Stream<T> items, Consumer<T> action) {
+  static <T> void concurrently(Stream<T> items, Consumer<T> action) {
     items.gather(Gatherers.mapConcurrent(CONCURRENT_COORDINATORS, item -> {
       action.accept(item);
       return item;
@@ -110,7 +113,9 @@ final class Progress {
     MetadataImage now = currentImage.get();
     for (OffsetCommit offset : offsets) {
       // The offsets of a topic that was created again meanwhile do not belong to the checkpoint's topic.
-      if (image.topic(offset.partition().topic()).map(TopicImage::id).flatMap(now::topic).isPresent()) {
+      TopicImage topic = image.topic(offset.partition().topic()).map(TopicImage::id).flatMap(now::topic).orElse(null);
+      if (topic != null) {
+        consumedTopics.add(topic.id());
         ObjectNode one = group.withArrayProperty(offset.start() ? "starts" : "offsets").addObject()
             .put("topic", offset.partition().topic()).put("partition", offset.partition().partition())
             .put("offset", offset.position().offset());
@@ -221,6 +226,13 @@ final class Progress {
     return names.isEmpty() ? List.of()
         : List.of(start + names.stream().limit(MAX_NAMES).map(String::valueOf).collect(Collectors.joining(", "))
             + (names.size() > MAX_NAMES ? " and " + (names.size() - MAX_NAMES) + " more." : "."));
+  }
+
+  /** Identifies the positions. Equal offsets in a topic that was created again are different positions. */
+  String digest() {
+    ObjectNode json = CheckpointJson.object().put(CheckpointJson.TOPICS, consumedTopics.toString());
+    addTo(json);
+    return Hmac.digest(WireJson.write(json));
   }
 
   void addTo(ObjectNode checkpoint) {

@@ -3,9 +3,12 @@ package io.ottla.broker.checkpoint;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.ottla.broker.group.core.OffsetCommit;
+import io.ottla.broker.records.fetch.PartitionOffsets;
 import io.ottla.common.metadata.MetadataImage;
+import io.ottla.common.metadata.TopicImage;
 import io.ottla.common.metadata.queue.QueueDefinition;
 import java.util.List;
+import java.util.Map;
 
 /**
  * The state of the other features, without authorization. A method that queries a coordinator blocks for a few seconds
@@ -31,6 +34,9 @@ public interface StateSource {
    * @param maxUnsettled if the queue has more unsettled records, the result has no {@code checkpoint}
    */
   ObjectNode progress(QueueDefinition queue, long maxUnsettled);
+
+  /** Returns the offset ranges of a topic's partitions, except those whose leader does not respond. */
+  Map<Integer, PartitionOffsets> ranges(TopicImage topic);
 
   JsonNode registry(MetadataImage image);
 }

@@ -9,6 +9,7 @@ import io.ottla.broker.coordinator.StatePartition;
 import io.ottla.broker.group.core.OffsetCommit;
 import io.ottla.broker.group.core.Position;
 import io.ottla.broker.group.core.TopicPartition;
+import io.ottla.broker.records.fetch.PartitionOffsets;
 import io.ottla.broker.remote.bucket.MemoryBucket;
 import io.ottla.broker.runtime.BrokerView;
 import io.ottla.common.error.ErrorCode;
@@ -19,6 +20,7 @@ import io.ottla.common.metadata.InternalTopic;
 import io.ottla.common.metadata.MetadataImage;
 import io.ottla.common.metadata.MetadataLevel;
 import io.ottla.common.metadata.MetadataRecord;
+import io.ottla.common.metadata.TopicImage;
 import io.ottla.common.metadata.queue.QueueDefinition;
 import io.ottla.common.metadata.queue.QueueSettings;
 import io.ottla.formats.security.NodeSecret;
@@ -134,6 +136,11 @@ final class TestCluster implements StateSource {
       }
     }
     return progress;
+  }
+
+  @Override
+  public Map<Integer, PartitionOffsets> ranges(TopicImage topic) {
+    return Map.of();
   }
 
   @Override

@@ -11,6 +11,7 @@ import io.ottla.common.fault.NodeFaults;
 import io.ottla.common.http.HttpAppliedCalls;
 import io.ottla.common.http.InternalServer;
 import io.ottla.common.http.NodeCredentials;
+import io.ottla.common.id.TopicIdPartition;
 import io.ottla.common.metadata.BrokerRegistration;
 import io.ottla.common.metadata.Endpoint;
 import io.ottla.common.wire.replica.AppliedResponse;
@@ -58,6 +59,9 @@ final class QuerySamples {
       golden.checkJson("storage status response " + state, new StorageMessages.StatusResponse(state, List.of("e"), 1,
           List.of(new StorageMessages.LeaderStatus(TOPIC_ID, 2, 3, 4, 5, 6, "f"))));
     }
+    golden.checkJson("storage status response with positions",
+        new StorageMessages.StatusResponse(StorageMessages.BucketState.OK, List.of(), 1, List.of(),
+            new StorageMessages.PositionsStatus(2, 3, new TopicIdPartition(TOPIC_ID, 4))));
     golden.checkJson("storage sync request", new StorageMessages.SyncRequest("c", 101, 17, true, 9));
     golden.checkJson("storage sync response", new StorageMessages.SyncResponse(List.of("e")));
     golden.checkJson("applied response", new AppliedResponse(17));

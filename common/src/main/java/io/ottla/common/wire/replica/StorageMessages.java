@@ -1,5 +1,7 @@
 package io.ottla.common.wire.replica;
 
+import com.fasterxml.jackson.annotation.JsonInclude;
+import io.ottla.common.id.TopicIdPartition;
 import java.util.List;
 import java.util.UUID;
 import org.jspecify.annotations.Nullable;
@@ -28,9 +30,24 @@ public final class StorageMessages {
    * @param errors the error of the bucket, and the last errors of reads, deletions and checkpoints
    * @param checkpointAgeMs the age of the newest checkpoint that this broker knows to be complete, or -1
    * @param partitions the partitions that the broker leads
+   * @param positions null unless the broker has written or confirmed a checkpoint at metadata level 5
    */
   public record StatusResponse(BucketState bucket, List<String> errors, long checkpointAgeMs,
-      List<LeaderStatus> partitions) {}
+      List<LeaderStatus> partitions, @JsonInclude(JsonInclude.Include.NON_NULL) @Nullable PositionsStatus positions) {
+    public StatusResponse(BucketState bucket, List<String> errors, long checkpointAgeMs,
+        List<LeaderStatus> partitions) {
+      this(bucket, errors, checkpointAgeMs, partitions, null);
+    }
+  }
+
+  /**
+   * The group offsets and queue positions that a restore would use.
+   *
+   * @param checkedAgeMs the time since the broker has determined these values
+   * @param ageMs the time since the positions were current, or -1 if the uploads have covered none yet
+   * @param heldBy a partition whose upload newer positions await, or null
+   */
+  public record PositionsStatus(long checkedAgeMs, long ageMs, @Nullable TopicIdPartition heldBy) {}
 
   /** @param lagMs how long the oldest stable record has waited for its upload, or 0 */
   public record LeaderStatus(UUID topicId, int partition, long localStartOffset, long stableOffset, long localBytes,

@@ -6,8 +6,11 @@ import io.ottla.common.metadata.remote.RemoteImage;
 import io.ottla.common.metadata.remote.RemoteLog;
 import io.ottla.common.metadata.remote.RemoteTopic;
 import io.ottla.common.wire.replica.StorageMessages.LeaderStatus;
+import io.ottla.common.wire.replica.StorageMessages.PositionsStatus;
 import io.ottla.common.wire.replica.StorageMessages.StatusResponse;
+import java.util.Comparator;
 import java.util.List;
+import java.util.Optional;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -53,5 +56,24 @@ public record StorageOverview(MetadataImage image, List<String> problems, List<B
   public @Nullable Long checkpointAgeMs() {
     return brokers.stream().flatMap(broker -> Stream.ofNullable(broker.status())).map(StatusResponse::checkpointAgeMs)
         .filter(age -> age >= 0).min(Long::compare).orElse(null);
+  }
+
+  /** Returns the age of the group offsets and queue positions that a restore would use, or null if it is unknown. */
+  public @Nullable Long positionsAgeMs() {
+    return positions().map(PositionsStatus::ageMs).filter(age -> age >= 0).orElse(null);
+  }
+
+  /** Returns a partition whose upload newer positions await, or null. The caller may describe its topic. */
+  public @Nullable String positionsHeldBy() {
+    // The image hides a topic only from lookups by name.
+    return positions().flatMap(status -> Optional.ofNullable(status.heldBy()))
+        .flatMap(id -> image.topic(id.topicId()).flatMap(topic -> image.topic(topic.name()))
+            .map(topic -> topic.name() + "-" + id.partition())).orElse(null);
+  }
+
+  private Optional<PositionsStatus> positions() {
+    return brokers.stream().flatMap(broker -> Stream.ofNullable(broker.status()))
+        .flatMap(status -> Stream.ofNullable(status.positions()))
+        .min(Comparator.comparingLong(PositionsStatus::checkedAgeMs));
   }
 }

@@ -5,6 +5,7 @@ import io.ottla.broker.admin.monitor.NodeQueries;
 import io.ottla.common.error.ErrorCode;
 import io.ottla.common.metadata.BrokerRegistration;
 import io.ottla.common.metadata.MetadataImage;
+import io.ottla.common.metadata.MetadataLevel;
 import io.ottla.common.metadata.PartitionState;
 import io.ottla.common.metadata.remote.BucketIdentity;
 import io.ottla.common.time.MonotonicClock;
@@ -42,19 +43,28 @@ final class StorageSync {
   }
 
   void run() {
+    if (cluster.image().level() >= MetadataLevel.RELEASE_0_4) {
+      // While producers run, the uploads cover only positions that were read before them. The last checkpoint reports
+      // a failure that persists.
+      checkpoint(Math.clamp((deadlineMs - clock.millis()) / 2, 1, LEAST_TIMEOUT_MS));
+    }
     List<String> failures = uploadRecords();
     // A checkpoint is useful even if one partition has failed.
-    MetadataImage image = cluster.image();
-    BrokerRegistration writer = image.brokers().values().stream().filter(BucketIdentity::hasBucket)
-        .min(Comparator.comparing(BrokerRegistration::fenced)
-            .thenComparing(broker -> broker.brokerId() != cluster.brokerId()))
-        .orElseThrow(() -> ErrorCode.INVALID_CONFIG.exception("No broker has a bucket."));
-    failures.addAll(send(image, writer, true, Math.max(LEAST_TIMEOUT_MS, deadlineMs - clock.millis())).join());
+    failures.addAll(checkpoint(Math.max(LEAST_TIMEOUT_MS, deadlineMs - clock.millis())));
     if (!failures.isEmpty()) {
       throw ErrorCode.REMOTE_STORAGE_UNAVAILABLE.exception("The sync is incomplete. "
           + failures.stream().limit(MAX_LISTED).collect(Collectors.joining(" "))
           + (failures.size() > MAX_LISTED ? " There are " + (failures.size() - MAX_LISTED) + " more errors." : ""));
     }
+  }
+
+  private List<String> checkpoint(long timeoutMs) {
+    MetadataImage image = cluster.image();
+    BrokerRegistration writer = image.brokers().values().stream().filter(BucketIdentity::hasBucket)
+        .min(Comparator.comparing(BrokerRegistration::fenced)
+            .thenComparing(broker -> broker.brokerId() != cluster.brokerId()))
+        .orElseThrow(() -> ErrorCode.INVALID_CONFIG.exception("No broker has a bucket."));
+    return send(image, writer, true, timeoutMs).join();
   }
 
   private List<String> uploadRecords() {

@@ -82,7 +82,7 @@ public final class BrokerStorage {
     UUID wanted = request.topicId();
     List<LeaderStatus> partitions = leaders.logs(id -> wanted == null ? remote.topic(id) != null : wanted.equals(id))
         .entrySet().stream().map(one -> leaderStatus(one.getKey(), one.getValue())).toList();
-    return new StatusResponse(bucket.state(), errors, status.checkpointAgeMs(), partitions);
+    return new StatusResponse(bucket.state(), errors, status.checkpointAgeMs(), partitions, status.positions());
   }
 
   private LeaderStatus leaderStatus(TopicIdPartition id, LocalLog log) {

@@ -1,6 +1,7 @@
 package io.ottla.broker.remote.status;
 
 import io.ottla.common.id.TopicIdPartition;
+import io.ottla.common.wire.replica.StorageMessages.PositionsStatus;
 import java.util.Collections;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
@@ -54,11 +55,14 @@ public final class RemoteStatus {
    */
   public record Progress(long stableEnd, long waitingSinceMs, @Nullable Failure failure) {}
 
+  private record Positions(long checkedMs, long coveredMs, @Nullable TopicIdPartition heldBy) {}
+
   private final LongSupplier clockMs;
   private final Map<TopicIdPartition, Progress> partitions = new ConcurrentHashMap<>();
   private final Map<Activity, Failure> failures = new ConcurrentHashMap<>();
   private final Map<Counter, Long> counters = new ConcurrentHashMap<>();
   private final AtomicLong checkpointMs = new AtomicLong(NONE);
+  private volatile @Nullable Positions positions;
 
   public RemoteStatus(LongSupplier clockMs) {
     this.clockMs = clockMs;
@@ -103,6 +107,23 @@ public final class RemoteStatus {
   public void checkpointed(long timeMs) {
     checkpointMs.accumulateAndGet(timeMs, Math::max);
     succeeded(Activity.CHECKPOINT);
+  }
+
+  /**
+   * Reports the group offsets and queue positions that a restore would use.
+   *
+   * @param coveredMs when they were current, or 0 if the uploads have covered none yet
+   */
+  public void positionsChecked(long checkedMs, long coveredMs, @Nullable TopicIdPartition heldBy) {
+    positions = new Positions(checkedMs, coveredMs, heldBy);
+  }
+
+  public @Nullable PositionsStatus positions() {
+    Positions last = positions;
+    long nowMs = clockMs.getAsLong();
+    return last == null ? null
+        : new PositionsStatus(Math.max(0, nowMs - last.checkedMs()),
+            last.coveredMs() == 0 ? NONE : Math.max(0, nowMs - last.coveredMs()), last.heldBy());
   }
 
   public void add(Counter counter, long amount) {
