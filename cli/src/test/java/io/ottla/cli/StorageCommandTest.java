@@ -32,6 +32,7 @@ class StorageCommandTest {
   void theStatusNamesTheBucketsErrorsAndTheTopicsThatItLacks() {
     SERVER.stubFor(get(urlPathEqualTo(STORAGE)).willReturn(okJson("""
         {"is_enabled":true,"problems":[],"checkpoint_age_ms":61500,"pending_deletions":0,
+        "positions_age_ms":900000,"positions_held_by":"cold-0",
         "sources":[{"cluster_id":"lost","is_adopted":false}],
         "brokers":[{"broker_id":1,"bucket_state":"DENIED","errors":["Unknown key."]},
         {"broker_id":2,"bucket_state":"NO_BUCKET","errors":[]}],
@@ -41,6 +42,7 @@ class StorageCommandTest {
         {"topic_name":"hot","mode":"LOCAL"}]}""")));
     assertThat(run("status").out()).contains("wrong credentials", "the bucket does not exist", "broker 1: Unknown key.",
         "checkpoint: 61s old", "lost (not adopted)", "topic cold: No upload.", "creates them empty: hot")
+        .contains("for a restore: 900s old; newer ones await the upload of cold-0")
         .containsPattern("cold +tiered +no leader +- +30.0 MiB +9s");
     assertThat(run("status cold").out()).containsPattern("0 +1 +active +3 +40 +30 +50");
   }

@@ -47,6 +47,7 @@ class DisasterRecoveryIT {
   @TempDir
   private Path home = Path.of(".");
   private String sourceId = "";
+  private String checkpointIntervalMs = "60000";
   private boolean passed;
 
   @AfterEach
@@ -86,6 +87,41 @@ class DisasterRecoveryIT {
     assertThat(counts).containsEntry("a", 5);
     target.cluster.awaitConverged("prices", 1, LIMIT);
     adopt(target);
+    passed = true;
+  }
+
+  @Test
+  void inputWhoseOutputWasNotUploadedIsProcessedAgain() throws IOException {
+    SeaweedFs.shared();
+    Files.writeString(home.resolve("secret"), "a secret that is kept outside the cluster");
+    checkpointIntervalMs = "500";
+    Site source = new Site("unsynced", 1);
+    source.follow("Prepare the cluster");
+    List.of("orders", "fees", "dead").forEach(topic -> source.ottla("topics", "create", topic, "--partitions", "1"));
+    for (int i = 0; i < 3; i++) {
+      source.send("POST", "/topics/orders/partitions/0/records", Integer.toString(i));
+    }
+    source.send("PUT", "/queues/work", "{'topic':'orders','dead_letter_topic':'dead'}");
+    source.commit("orders", 1);
+    source.follow("Upload everything");
+
+    source.send("POST", "/transactions", "{'records':[{'topic':'fees','value':1}],"
+        + "'commit':{'group':'billing','offsets':[{'topic':'orders','partition':0,'next_offset':3}]}}");
+    source.send("POST", "/queues/work/reject", "{'receipts':['" + source.receive().at("/0/receipt").asText() + "']}");
+    Waiting.until("a checkpoint has the newest positions", LIMIT, () -> {
+      JsonNode stored = source.api.get("/storage/clusters/" + source.api.clusterId() + "/checkpoint");
+      return stored.at("/checkpoint/groups/0/offsets/0/offset").asLong() == 3
+          && stored.at("/checkpoint/queues/0/positions/0").asLong() == 1;
+    });
+    Waiting.until("the status names a partition", LIMIT,
+        () -> source.ottla("storage", "status").contains("await the upload of"));
+    source.destroy();
+
+    Site target = new Site("rewound", 1);
+    target.ottla("restore", url());
+    assertThat(List.of(target.end("fees"), target.end("dead"))).containsOnly(0L);
+    assertThat(target.committed()).containsEntry("orders", 1L);
+    assertThat(target.receive().findValuesAsText("value")).containsExactly("0");
     passed = true;
   }
 
@@ -278,6 +314,7 @@ class DisasterRecoveryIT {
       cluster = ClusterHarness.combined(nodes).withKafka().withBucket(prefix)
           .with("remote.storage.secret.file", home.resolve("secret").toString())
           .with("remote.log.manager.task.interval.ms", "200")
+          .with("remote.storage.checkpoint.interval.ms", checkpointIntervalMs)
           .with("authentication.mechanisms", "basic").with("allow.anonymous", "true").with("authorizer", "acl")
           .with("super.users", "User:ANONYMOUS").with("listener.security.protocol.map", "CLIENT:PLAINTEXT")
           .with("offsets.topic.num.partitions", "2").with("group.initial.rebalance.delay.ms", "0")

@@ -37,6 +37,11 @@ record BucketTopic(JsonNode entry, List<JsonNode> partitions) implements Restore
   }
 
   @Override
+  public long start(int partition) {
+    return partition < partitions.size() ? partitions.get(partition).path("start_offset").asLong() : 0;
+  }
+
+  @Override
   public long end(int partition) {
     return partition < partitions.size() ? partitions.get(partition).path("end_offset").asLong() : 0;
   }

@@ -54,6 +54,10 @@ public final class RestoreCommand extends ClientCommand {
       description = "Repeat a completed restore from a bucket in full. This re-creates the topics, queues, schemas, "
           + "users, API keys and ACLs that were deleted since, and applies the cluster defaults again.")
   private boolean recreateDeleted;
+  @Option(names = "--newest-positions",
+      description = "Restore the newest group offsets and queue positions from a bucket. Consumers then repeat less "
+          + "work, but skip the input whose output was not uploaded.")
+  private boolean newestPositions;
   @Option(names = "--topic", paramLabel = "TOPIC", description = "Restore only this topic; repeatable.")
   private List<String> topics = new ArrayList<>();
   @Option(names = {"--replication-factor",
@@ -96,6 +100,10 @@ public final class RestoreCommand extends ClientCommand {
       throw new IllegalArgumentException(
           "--recreate-deleted requires a bucket, and cannot be combined with --only-users or --only-queues");
     }
+    if (newestPositions && (!fromBucket || onlyUsers)) {
+      throw new IllegalArgumentException(
+          "--newest-positions requires a bucket, and cannot be combined with --only-users");
+    }
     if (downloadTimeout != null
         && (!fromBucket || downloadTimeout.isZero() || downloadTimeout.compareTo(Duration.ofDays(1)) > 0)) {
       throw new IllegalArgumentException("--download-timeout must be from 1ms to 24h, and requires a bucket");
@@ -134,6 +142,9 @@ public final class RestoreCommand extends ClientCommand {
     if (effective.isEmpty()) {
       console().print(dryRun ? "would restore 0 topics; nothing was changed" : "restored 0 topics");
       return ExitCode.OK;
+    }
+    if (!onlyUsers) {
+      CoveredPositions.select(checkpoint, newestPositions, console()::printErr);
     }
     BucketRestore restore = new BucketRestore(console(), client, server.credentials(context()), source, checkpoint,
         effective.get(), downloadTimeout == null ? DOWNLOAD_TIMEOUT : downloadTimeout);

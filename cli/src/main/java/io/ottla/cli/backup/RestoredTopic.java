@@ -9,6 +9,11 @@ interface RestoredTopic {
 
   boolean isEmpty();
 
+  /** Returns the first offset of a partition in the cluster's topic. */
+  default long start(int partition) {
+    return 0;
+  }
+
   /** Returns the offset in the cluster's topic that follows a partition's last restored record. */
   long end(int partition);
 

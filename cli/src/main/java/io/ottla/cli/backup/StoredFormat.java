@@ -82,6 +82,9 @@ final class StoredFormat {
       .with(listOf(TOPIC.with(TEXT, "id").optional(REMOTE, "remote")), "topics")
       .optional(listOf(QUEUE.optional(OFFSETS, "positions")), "queues")
       .optional(listOf(SUBSCRIPTION.optional(OFFSETS, "positions")), "subscriptions")
+      .optional(listOf(GROUP), CoveredPositions.GROUPS)
+      .optional(listOf(OBJECT.with(TEXT, "queue_id").with(OFFSETS, "positions").optional(PROGRESS, "checkpoint")),
+          CoveredPositions.QUEUES)
       .optional(PLAIN_SECURITY, "security");
 
   private StoredFormat() {

@@ -33,7 +33,17 @@ final class StoredGroups {
 
   private final Map<String, List<Position>> positions = new LinkedHashMap<>();
 
-  private record Position(Partition partition, long offset, String metadata, boolean start) {
+  /** @param newest the group's last known offset, which is above {@code offset} for {@link CoveredPositions} */
+  private record Position(Partition partition, long offset, String metadata, boolean start, long newest) {
+    Position(Partition partition, long offset, String metadata, boolean start) {
+      this(partition, offset, metadata, start, offset);
+    }
+
+    /** A rewind ends at the log start. Below it, {@code auto.offset.reset=latest} would skip all restored records. */
+    long offsetIn(RestoredTopic topic) {
+      return Math.max(offset, Math.min(newest, topic.start(partition.number())));
+    }
+
     String title(String group) {
       return "group " + QueueAddress.printable(group) + " in " + partition.topic() + "-" + partition.number();
     }
@@ -45,7 +55,8 @@ final class StoredGroups {
       for (String field : List.of(COMMITS, STARTS)) {
         for (JsonNode one : group.path(field)) {
           found.add(new Position(new Partition(one.path("topic").asText(), one.path("partition").asInt()),
-              one.path("offset").asLong(), one.path("metadata").asText(), field.equals(STARTS)));
+              one.path("offset").asLong(), one.path("metadata").asText(), field.equals(STARTS),
+              one.path("newest_offset").asLong(one.path("offset").asLong())));
         }
       }
       positions.put(group.path("group").asText(), found);
@@ -106,12 +117,16 @@ final class StoredGroups {
     }
   }
 
-  /** Reports each offset that is beyond the end of its restored partition. */
+  /** Reports each offset that is beyond the end of its restored partition, or cannot be rewound in full. */
   void reportLowered(Map<String, ? extends RestoredTopic> restored, Consumer<String> notices) {
     positions.forEach((group, stored) -> stored.forEach(position -> {
       RestoredTopic topic = restored.get(position.partition().topic());
       if (topic != null && position.partition().number() < topic.partitionCount()) {
         topic.reportIfLowered(position.title(group), position.partition().number(), position.offset(), notices);
+        if (position.offsetIn(topic) > position.offset()) {
+          notices.accept("warning: " + position.title(group) + " cannot repeat the offsets " + position.offset()
+              + " to " + (position.offsetIn(topic) - 1) + ", which the source had deleted; their output may be lost");
+        }
       }
     }));
   }
@@ -130,7 +145,7 @@ final class StoredGroups {
         Partition partition = position.partition();
         RestoredTopic contents = restored.get(partition.topic());
         if (contents != null && partition.number() < contents.partitionCount()) {
-          translated.add(new Position(partition, contents.translate(partition.number(), position.offset()),
+          translated.add(new Position(partition, contents.translate(partition.number(), position.offsetIn(contents)),
               position.metadata(), position.start()));
         }
       }

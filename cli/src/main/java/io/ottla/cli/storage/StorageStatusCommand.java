@@ -64,12 +64,21 @@ final class StorageStatusCommand extends ClientCommand {
         error -> console().print("error: broker " + broker.path("broker_id").asInt() + ": " + error.asText())));
     JsonNode age = status.path("checkpoint_age_ms");
     console().print("checkpoint: " + (age.isNumber() ? duration(age) + " old" : "none is known"));
+    printPositions(status.path("positions_age_ms"), status.path("positions_held_by"));
     if (status.path("pending_deletions").asInt() > 0) {
       console().print("topics whose objects await deletion: " + status.path("pending_deletions").asInt());
     }
     status.path("sources").forEach(source -> console().print("restored from cluster "
         + source.path("cluster_id").asText()
         + (source.path("is_adopted").asBoolean() ? " (adopted)" : " (not adopted)")));
+  }
+
+  private void printPositions(JsonNode age, JsonNode heldBy) {
+    if (age.isNumber() || heldBy.isTextual()) {
+      console().print("group offsets and queue positions for a restore: "
+          + (age.isNumber() ? duration(age) + " old" : "none yet")
+          + (heldBy.isTextual() ? "; newer ones await the upload of " + heldBy.asText() : ""));
+    }
   }
 
   private void printTopics(JsonNode topics) {
