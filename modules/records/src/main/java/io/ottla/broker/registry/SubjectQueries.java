@@ -8,7 +8,6 @@ import io.ottla.common.metadata.registry.Subject;
 import io.ottla.common.metadata.registry.SubjectVersion;
 import io.ottla.common.security.AclOperation;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 import java.util.UUID;
 import java.util.stream.Stream;
@@ -130,8 +129,7 @@ public final class SubjectQueries {
   /** The latest version is soft-deleted only if the subject has no live version. */
   static Optional<RegisteredVersion> find(RegistryImage image, String subject, int version, boolean includeDeleted) {
     Optional<SubjectVersion> found = version != LATEST ? image.version(subject, version)
-        : image.latest(subject)
-            .or(() -> image.subject(subject).map(known -> known.versions().lastEntry()).map(Map.Entry::getValue));
+        : image.latest(subject).or(() -> image.scope(subject).versions().descendingMap().values().stream().findFirst());
     return found.filter(one -> includeDeleted || !one.deleted()).map(one -> RegisteredVersion.of(image, one));
   }
 
