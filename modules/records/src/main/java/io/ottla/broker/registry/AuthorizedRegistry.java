@@ -5,6 +5,7 @@ import io.ottla.broker.registry.format.ParsedSchema;
 import io.ottla.broker.security.RequestContext;
 import io.ottla.common.error.ErrorCode;
 import io.ottla.common.error.OttlaException;
+import io.ottla.common.metadata.MetadataLevel;
 import io.ottla.common.metadata.registry.EffectiveConfig;
 import io.ottla.common.metadata.registry.RegistryImage;
 import io.ottla.common.metadata.registry.RegistryLimits;
@@ -117,7 +118,7 @@ public final class AuthorizedRegistry {
           || image.effectiveMode(subject) == RegistryMode.IMPORT) {
         return List.of();
       }
-      candidate.parsedStrictly();
+      requireLevelFor(candidate.parsedStrictly());
       return new CompatibilityCheck(schemas, candidate, image.effectiveConfig(subject)).withSubject(image, subject);
     }
   }
@@ -131,7 +132,7 @@ public final class AuthorizedRegistry {
             .orElseThrow(() -> RegistryErrors.noVersion(version)));
     RegistryImage image = imageWithReadableReferences(submission);
     try (Candidate candidate = candidate(image, subject, submission)) {
-      candidate.parsedStrictly();
+      requireLevelFor(candidate.parsedStrictly());
       return other.map(new CompatibilityCheck(schemas, candidate, image.effectiveConfig(subject))::with)
           .orElse(List.of());
     }
@@ -171,7 +172,7 @@ public final class AuthorizedRegistry {
     // A client that may read only a referenced version gets the same error as for another version that exists.
     requireReadable(subject);
     access.require(context, AclOperation.WRITE, subject);
-    candidate.parsedStrictly();
+    requireLevelFor(candidate.parsedStrictly());
     // The stored text of a soft-deleted version keeps its id.
     SchemaContent content = known.map(deleted -> deleted.schema().content()).orElseGet(candidate::canonical);
     Revisions revisions = image.revisions(subject, content.references());
@@ -192,10 +193,21 @@ public final class AuthorizedRegistry {
 
   private RegisteredVersion importSchema(RegistryImage image, String subject, Submission submission,
       Candidate candidate, int id) {
+    requireLevelFor(candidate.parsed());
     SchemaContent content = image.schema(id).filter(stored -> matcher.matches(stored, candidate))
         .map(StoredSchema::content).orElseGet(candidate::canonical);
     return send(new RegisterSchemaRequest(subject, content, image.revisions(subject, content.references()), id,
         submission.version(), submission.guid(), submission.force()));
+  }
+
+  private void requireLevelFor(ParsedSchema schema) {
+    int level = cluster.image().level();
+    // A compatibility check also works below the registry's own level.
+    if (schema.metadataLevel() > Math.max(level, MetadataLevel.RELEASE_0_3)) {
+      throw ErrorCode.INVALID_REGISTRY_SCHEMA.exception("The names in the schema require metadata level "
+          + schema.metadataLevel() + ", but the cluster has level " + level
+          + ". Upgrade all nodes, then run: ottla features upgrade");
+    }
   }
 
   private RegisteredVersion send(RegisterSchemaRequest request) {

@@ -1,5 +1,6 @@
 package io.ottla.broker.registry.format;
 
+import io.ottla.common.metadata.MetadataLevel;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
@@ -14,6 +15,11 @@ public interface ParsedSchema {
   /** Returns the text for {@code format=serialized}, which differs from the canonical text only for Protobuf. */
   default String serializedText() {
     return canonicalText();
+  }
+
+  /** Returns the lowest metadata level at which all brokers can parse the schema. */
+  default int metadataLevel() {
+    return MetadataLevel.RELEASE_0_3;
   }
 
   /** Returns the estimated heap size in bytes. */

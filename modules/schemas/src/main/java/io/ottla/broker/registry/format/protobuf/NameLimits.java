@@ -7,6 +7,7 @@ import com.google.protobuf.DescriptorProtos.FileDescriptorProto;
 import com.google.protobuf.DescriptorProtos.ServiceDescriptorProto;
 import io.ottla.broker.registry.format.InvalidSchemaException;
 import io.ottla.broker.registry.format.SchemaText;
+import java.util.Arrays;
 import java.util.List;
 import java.util.regex.Pattern;
 
@@ -16,6 +17,9 @@ import java.util.regex.Pattern;
  */
 final class NameLimits {
   private static final Pattern IDENTIFIER = Pattern.compile("[A-Za-z_]\\w*");
+  /** Kafka Connect derives packages such as {@code pg-main.2024.orders}, which protoc rejects. */
+  private static final Pattern PACKAGE_PART = Pattern.compile("[\\w-]+");
+  private static final Pattern FIRST_PACKAGE_PART = Pattern.compile("[A-Za-z_][\\w-]*");
   /** To resolve a name, the library searches each enclosing scope in each visible file. */
   private static final long MAX_LOOKUPS = 50_000_000;
 
@@ -36,7 +40,7 @@ final class NameLimits {
         throw SourceScanner.nestedTooDeeply();
       }
       for (String part : parts) {
-        scope = declare(scope, part);
+        scope = declare(scope, part, scope.isEmpty() ? FIRST_PACKAGE_PART : PACKAGE_PART);
       }
     }
     check(scope, file.getMessageTypeList(), file.getEnumTypeList(), file.getExtensionList());
@@ -61,9 +65,18 @@ final class NameLimits {
     extensions.forEach(extension -> declare(scope, extension.getName()));
   }
 
+  /** Returns whether protoc accepts the name of a package. */
+  static boolean isStandardPackage(String name) {
+    return name.isEmpty() || Arrays.stream(name.split("\\.", -1)).allMatch(IDENTIFIER.asMatchPredicate());
+  }
+
   private String declare(String scope, String name) {
+    return declare(scope, name, IDENTIFIER);
+  }
+
+  private String declare(String scope, String name, Pattern syntax) {
     String fullName = Names.declare(scope, name);
-    if (!IDENTIFIER.matcher(name).matches()) {
+    if (!syntax.matcher(name).matches()) {
       throw new InvalidSchemaException("The name \"" + fullName
           + "\" is invalid. Use letters, digits and underscores, and do not start with a digit.");
     }

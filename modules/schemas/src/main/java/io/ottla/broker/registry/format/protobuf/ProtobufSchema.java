@@ -7,6 +7,7 @@ import io.ottla.broker.registry.format.InvalidPayloadException;
 import io.ottla.broker.registry.format.ParsedSchema;
 import io.ottla.broker.registry.format.PayloadCodec;
 import io.ottla.broker.registry.format.protobuf.codec.MessageTypes;
+import io.ottla.common.metadata.MetadataLevel;
 import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -52,6 +53,11 @@ final class ProtobufSchema implements ParsedSchema {
   @Override
   public String serializedText() {
     return serializedText;
+  }
+
+  @Override
+  public int metadataLevel() {
+    return NameLimits.isStandardPackage(file.getPackage()) ? MetadataLevel.RELEASE_0_3 : MetadataLevel.RELEASE_0_4;
   }
 
   @Override

@@ -114,9 +114,11 @@ final class SourceScanner {
       position++;
     }
     String number = text.substring(start, position);
-    if (number.charAt(0) == '0' && OCTAL.matcher(number).matches()) {
+    // Digits that follow more than a sign are part of a name, such as the package db-01.
+    boolean mayHaveRadix = number.charAt(0) == '0' && out.length() <= startOfName + 1;
+    if (mayHaveRadix && OCTAL.matcher(number).matches()) {
       out.append(new BigInteger(number, 8));
-    } else if (number.charAt(0) == '0' && HEXADECIMAL.matcher(number).matches()) {
+    } else if (mayHaveRadix && HEXADECIMAL.matcher(number).matches()) {
       out.append(new BigInteger(number.substring(2), 16));
     } else {
       out.append(number.replace("+", ""));

@@ -62,7 +62,7 @@ import org.jspecify.annotations.Nullable;
 final class TextParser {
   private static final Pattern UNQUOTED_DEFAULT = Pattern.compile("[-\\w.]+");
   private static final Pattern GROUP_IN_EXTEND = Pattern
-      .compile("\\bextend\\s++[\\w.]++\\s*+\\{[^{}\"]{0,2000}?\\bgroup\\s++\\w++\\s*+=\\s*+\\d++\\s*+\\{");
+      .compile("\\bextend\\s++[-\\w.]++\\s*+\\{[^{}\"]{0,2000}?\\bgroup\\s++\\w++\\s*+=\\s*+\\d++\\s*+\\{");
 
   /** A declaration in a message. Wire keeps each kind in its own list, but their order determines message paths. */
   private record Member(Location location, Runnable conversion) {}
