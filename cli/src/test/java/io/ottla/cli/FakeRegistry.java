@@ -32,6 +32,9 @@ final class FakeRegistry implements AutoCloseable {
   final Set<String> normalizing = new TreeSet<>();
   final Set<String> hidden = new TreeSet<>();
   volatile boolean isOttla = true;
+  volatile boolean exportFails;
+  /** The field {@code origin} of each import and lookup that has one. */
+  final Set<String> origins = new TreeSet<>();
   volatile int nextId = 1;
   final List<String> writes = new ArrayList<>();
   final Set<String> authorizations = new TreeSet<>();
@@ -87,6 +90,9 @@ final class FakeRegistry implements AutoCloseable {
     if (method.equals("POST") && normalizing.contains(subject) && !query.contains("normalize=false")) {
       ((ObjectNode) body).put("schema", "normalized" + text(body));
     }
+    if (body.has("origin")) {
+      origins.add(((ObjectNode) body).remove("origin").asText());
+    }
     Object result;
     if (method.equals("GET")) {
       result = read(path, subject, query);
@@ -116,7 +122,7 @@ final class FakeRegistry implements AutoCloseable {
           ? Map.of("compatibilityLevel", levels.getOrDefault(subject, levels.get("")), "normalize", true)
           : levels.containsKey(subject) ? Map.of("compatibilityLevel", levels.get(subject)) : 40_408;
       case "schemas" -> switch (path.get(1)) {
-        case "export" -> isOttla ? export() : 40_400;
+        case "export" -> exportFails ? 50_400 : isOttla ? export() : 40_400;
         case "ids" -> Map.of("maxId", nextId - 1);
         default -> List.of("AVRO");
       };

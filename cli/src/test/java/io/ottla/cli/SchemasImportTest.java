@@ -87,6 +87,27 @@ class SchemasImportTest {
   }
 
   @Test
+  void theBrokerLearnsWhichKindOfRegistryHasNumberedTheMessages() {
+    source.add("p", 1, 30, "p1").put("schemaType", "PROTOBUF");
+    assertThat(run().exitCode()).isEqualTo(ExitCode.OK);
+    assertThat(target.origins).containsExactly("OTHER");
+
+    target.origins.clear();
+    source.isOttla = true;
+    source.add("p", 2, 31, "p2").put("schemaType", "PROTOBUF");
+    assertThat(run().exitCode()).isEqualTo(ExitCode.OK);
+    assertThat(target.origins).containsExactly("OTTLA");
+  }
+
+  @Test
+  void aSourceWhoseExportIsUnavailableIsNotTakenForAnotherKindOfRegistry() {
+    source.exportFails = true;
+
+    assertThat(run().err()).contains("cannot read the registry");
+    assertThat(target.writes).isEmpty();
+  }
+
+  @Test
   void aLiveVersionMayReferToADeletedOne() {
     source.add("b-value", 1, 22, "b", "old");
     Outcome outcome = run();

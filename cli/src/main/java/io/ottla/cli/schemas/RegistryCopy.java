@@ -27,8 +27,10 @@ import java.util.stream.Stream;
  *
  * @param nextId is above every id that the registry is known to have used, including permanently deleted ones
  * @param hiddenIds the ids of the schemas that are missing because the user may not read them
+ * @param fromOttla false for another kind of registry, in which the same Protobuf text can have other message paths
  */
-public record RegistryCopy(long nextId, Settings global, SortedMap<String, Subject> subjects, Set<Integer> hiddenIds) {
+public record RegistryCopy(long nextId, Settings global, SortedMap<String, Subject> subjects, Set<Integer> hiddenIds,
+    boolean fromOttla) {
   /**
    * The settings of a subject, or the global settings.
    *
@@ -83,7 +85,7 @@ public record RegistryCopy(long nextId, Settings global, SortedMap<String, Subje
       subjects.put(name, new Subject(name, Settings.of(subject), versions));
     }
     return new RegistryCopy(json.path("nextId").asLong(1), Settings.of(json), subjects,
-        json.path("hiddenIds").valueStream().map(JsonNode::asInt).collect(Collectors.toSet()));
+        json.path("hiddenIds").valueStream().map(JsonNode::asInt).collect(Collectors.toSet()), true);
   }
 
   /** Returns the format of a broker's export, which has each schema once however many versions use it. */
@@ -134,7 +136,7 @@ public record RegistryCopy(long nextId, Settings global, SortedMap<String, Subje
             .forEach(reference -> pending.push(reference.subject()));
       }
     }
-    return new RegistryCopy(nextId, Settings.none(), selected, Set.of());
+    return new RegistryCopy(nextId, Settings.none(), selected, Set.of(), fromOttla);
   }
 
   public String summary(Console console) {

@@ -25,6 +25,7 @@ public final class RegistryImport {
 
   private final Registry registry;
   private final RegistryCopy target;
+  private final String origin;
   private final ImportPlan plan;
   private final Consumer<String> notices;
   private final List<String> problems;
@@ -52,7 +53,9 @@ public final class RegistryImport {
     this.registry = registry;
     this.target = RegistryCopy.of(registry.get(Registry.EXPORT));
     this.notices = notices;
-    this.plan = new ImportPlan(source, target, purpose, (wanted, existing) -> isSameSchema(registry, wanted, existing));
+    this.origin = source.fromOttla() ? "OTTLA" : "OTHER";
+    this.plan = new ImportPlan(source, target, purpose,
+        (wanted, existing) -> isSameSchema(registry, wanted.body().deepCopy().put("origin", origin), existing));
     this.problems = new ArrayList<>(plan.omissions());
   }
 
@@ -67,9 +70,9 @@ public final class RegistryImport {
   }
 
   /** Registries print a schema differently, so the broker compares the source's text with its own. */
-  private static boolean isSameSchema(Registry registry, SchemaVersion wanted, SchemaVersion existing) {
+  private static boolean isSameSchema(Registry registry, ObjectNode wanted, SchemaVersion existing) {
     String subject = existing.key().subject();
-    Reply reply = registry.write("POST", Registry.subjectPath(subject) + "?deleted=true" + AS_IS, wanted.body());
+    Reply reply = registry.write("POST", Registry.subjectPath(subject) + "?deleted=true" + AS_IS, wanted);
     return reply.status() != 404 && reply.status() != 422
         && SchemaVersion.of(subject, registry.checked(reply), false).body().equals(existing.body());
   }
@@ -114,7 +117,11 @@ public final class RegistryImport {
 
   private boolean add(SchemaVersion version) {
     String path = Registry.subjectPath(version.key().subject()) + "/versions?force=true" + AS_IS;
-    return accepted(registry.write("POST", path, version.toImport()),
+    ObjectNode body = version.toImport();
+    if (body.path("schemaType").asText().equals("PROTOBUF")) {
+      body.put("origin", origin);
+    }
+    return accepted(registry.write("POST", path, body),
         version.key() + " (id " + version.id() + ") was not imported");
   }
 

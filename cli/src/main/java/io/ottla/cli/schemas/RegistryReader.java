@@ -2,6 +2,7 @@ package io.ottla.cli.schemas;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.ottla.cli.client.ClusterClient;
 import io.ottla.cli.client.Registry;
 import io.ottla.cli.client.Reply;
 import io.ottla.cli.schemas.RegistryCopy.Settings;
@@ -30,6 +31,7 @@ import org.jspecify.annotations.Nullable;
 final class RegistryReader {
   private static final int CONCURRENT_SUBJECTS = 4;
   private static final Set<Integer> NOT_IMPLEMENTED = Set.of(404, 405, 501);
+  private static final Set<Integer> UNAVAILABLE = Set.of(429, 502, 503, 504);
 
   private final Registry registry;
   private final Queue<String> omissions = new ConcurrentLinkedQueue<>();
@@ -45,6 +47,10 @@ final class RegistryReader {
 
   RegistryCopy read() {
     Reply export = registry.read(Registry.EXPORT);
+    if (UNAVAILABLE.contains(export.status())) {
+      // To mistake an overloaded Ottla broker for another registry would change the message paths of its schemas.
+      throw ClusterClient.failure(export);
+    }
     RegistryCopy copy = export.ok() && export.json().has("nextId") ? RegistryCopy.of(export.json()) : readSubjects();
     if (!copy.hiddenIds().isEmpty()) {
       omissions.add(copy.hiddenIds().size() + " schemas were not imported: the user may not describe their subjects");
@@ -67,7 +73,8 @@ final class RegistryReader {
     }
     int highestId = subjects.values().stream().flatMap(subject -> subject.versions().values().stream())
         .mapToInt(SchemaVersion::id).max().orElse(0);
-    return new RegistryCopy(highestUsedId(highestId) + 1L, new Settings(config(null), "", false), subjects, Set.of());
+    return new RegistryCopy(highestUsedId(highestId) + 1L, new Settings(config(null), "", false), subjects, Set.of(),
+        false);
   }
 
   /** Some registries report their highest id, which may have been deleted permanently. */

@@ -55,6 +55,17 @@ class RegistryCopyApiTest {
   }
 
   @Test
+  void theOriginOfAnImportDecidesWhetherAMapCountsInMessagePaths() throws Exception {
+    String text = "syntax = 'proto3'; message A { map<string, string> tags = 1; message B {} }";
+    String request = "POST /subjects/s/versions?force=true";
+    String fields = ",'schemaType':'PROTOBUF','id':";
+
+    assertThat(call(request, body(text, fields + "1,'origin':'OTTLA'"))).containsSubsequence("map<", "message B");
+    assertThat(call(request, body(text, fields + "2,'origin':'OTHER'"))).containsSubsequence("message B", "map<");
+    assertThat(call(request, body(text, fields + "3,'origin':'ELSEWHERE'"))).isEqualTo("42201");
+  }
+
+  @Test
   void theNextIdOnlyRises() throws Exception {
     assertThat(call("PUT /schemas/next-id", "{'nextId':40}")).isEqualTo("{'nextId':40}");
     assertThat(call("PUT /schemas/next-id", "{'nextId':5}")).isEqualTo("{'nextId':5}");

@@ -1,7 +1,9 @@
 package io.ottla.broker.registry;
 
 import io.ottla.broker.admin.AuthorizedAdmin;
+import io.ottla.broker.registry.SchemaMatcher.Purpose;
 import io.ottla.broker.registry.format.ParsedSchema;
+import io.ottla.broker.registry.format.PathRule;
 import io.ottla.broker.security.RequestContext;
 import io.ottla.common.error.ErrorCode;
 import io.ottla.common.error.OttlaException;
@@ -86,7 +88,7 @@ public final class AuthorizedRegistry {
   /** Parses a schema that has no references, without registering it. */
   public ParsedSchema parse(SchemaType type, String text) {
     SchemaContent content = Submission.of(type, text).content();
-    try (Candidate candidate = new Candidate(schemas.image(), content, false, schemas.permits())) {
+    try (Candidate candidate = new Candidate(schemas.image(), content, false, PathRule.DECLARED, schemas.permits())) {
       return candidate.parsed();
     }
   }
@@ -99,8 +101,10 @@ public final class AuthorizedRegistry {
         return Optional.empty();
       }
       RegistryImage current = imageWithReadableReferences(submission);
-      try (Candidate candidate = candidate(current, subject, submission)) {
-        return matcher.find(current, subject, candidate, includeDeleted);
+      Purpose purpose = submission.origin() == null ? Purpose.LOOKUP : Purpose.IDENTITY;
+      try (Candidate candidate = candidate(current, subject, submission, submission.pathRule())) {
+        return matcher.findLive(current, subject, candidate, purpose)
+            .or(() -> includeDeleted ? matcher.findDeleted(current, subject, candidate, purpose) : Optional.empty());
       }
     });
     access.requireReadable(context, subject, found.map(RegisteredVersion::version).stream().toList());
@@ -114,7 +118,7 @@ public final class AuthorizedRegistry {
     requireReadable(subject);
     RegistryImage image = imageWithReadableReferences(submission);
     try (Candidate candidate = candidate(image, subject, submission)) {
-      if (matcher.find(image, subject, candidate, false).isPresent()
+      if (matcher.findLive(image, subject, candidate, Purpose.REGISTRATION).isPresent()
           || image.effectiveMode(subject) == RegistryMode.IMPORT) {
         return List.of();
       }
@@ -164,8 +168,8 @@ public final class AuthorizedRegistry {
   /** Returns an empty result if the subject has changed while the schema was checked. */
   private Optional<RegisteredVersion> tryRegister(RegistryImage image, String subject, Submission submission,
       Candidate candidate) {
-    Optional<RegisteredVersion> known = matcher.find(image, subject, candidate, true);
-    if (known.isPresent() && !known.get().version().deleted()) {
+    Optional<RegisteredVersion> known = matcher.findLive(image, subject, candidate, Purpose.REGISTRATION);
+    if (known.isPresent()) {
       access.requireReadable(context, subject, List.of(known.get().version()));
       return known;
     }
@@ -173,8 +177,7 @@ public final class AuthorizedRegistry {
     requireReadable(subject);
     access.require(context, AclOperation.WRITE, subject);
     requireLevelFor(candidate.parsedStrictly());
-    // The stored text of a soft-deleted version keeps its id.
-    SchemaContent content = known.map(deleted -> deleted.schema().content()).orElseGet(candidate::canonical);
+    SchemaContent content = contentOfNewVersion(image, subject, candidate);
     Revisions revisions = image.revisions(subject, content.references());
     // In the other modes, the controller rejects the request.
     if (image.effectiveMode(subject) == RegistryMode.READWRITE) {
@@ -191,10 +194,32 @@ public final class AuthorizedRegistry {
     return Optional.of(send(new RegisterSchemaRequest(subject, content, revisions, null, submission.version(), null)));
   }
 
+  /** A soft-deleted schema gets its id again, unless a new id would end a disagreement about its message paths. */
+  private SchemaContent contentOfNewVersion(RegistryImage image, String subject, Candidate candidate) {
+    Optional<StoredSchema> deleted =
+        matcher.findDeleted(image, subject, candidate, Purpose.IDENTITY).map(RegisteredVersion::schema);
+    if (mayHaveOlderBrokers()) {
+      return deleted.map(StoredSchema::content).orElseGet(candidate::canonical);
+    }
+    return deleted.filter(stored -> !matcher.layout(stored).ambiguous()).map(StoredSchema::content)
+        .orElseGet(() -> withInheritedMetadata(image, subject, candidate.canonical()));
+  }
+
+  private static SchemaContent withInheritedMetadata(RegistryImage image, String subject, SchemaContent content) {
+    StoredSchema latest = image.latest(subject).flatMap(version -> image.schema(version.id())).orElse(null);
+    return latest == null || content.metadata() != null ? content
+        : new SchemaContent(content.type(), content.text(), content.references(), latest.metadata());
+  }
+
+  /** A broker of version 0.3 finds a registered schema only in the form that it would have stored itself. */
+  private boolean mayHaveOlderBrokers() {
+    return cluster.image().level() < MetadataLevel.RELEASE_0_4;
+  }
+
   private RegisteredVersion importSchema(RegistryImage image, String subject, Submission submission,
       Candidate candidate, int id) {
     requireLevelFor(candidate.parsed());
-    SchemaContent content = image.schema(id).filter(stored -> matcher.matches(stored, candidate))
+    SchemaContent content = image.schema(id).filter(stored -> matcher.isIdentical(image, stored, candidate))
         .map(StoredSchema::content).orElseGet(candidate::canonical);
     return send(new RegisterSchemaRequest(subject, content, image.revisions(subject, content.references()), id,
         submission.version(), submission.guid(), submission.force()));
@@ -244,6 +269,12 @@ public final class AuthorizedRegistry {
   }
 
   private Candidate candidate(RegistryImage image, String subject, Submission submission) {
+    boolean isCopy = submission.id() != null || submission.origin() != null;
+    return candidate(image, subject, submission,
+        !isCopy && mayHaveOlderBrokers() ? PathRule.COMPILED : submission.pathRule());
+  }
+
+  private Candidate candidate(RegistryImage image, String subject, Submission submission, PathRule rule) {
     SchemaContent sent = submission.content();
     List<SchemaReference> references = sent.references().stream().map(one -> new SchemaReference(one.name(),
         one.subject(), target(image, one).orElseThrow(() -> RegistryErrors.noReference(one)).version())).distinct()
@@ -252,7 +283,7 @@ public final class AuthorizedRegistry {
       throw ErrorCode.INVALID_REGISTRY_SCHEMA.exception("Two references have the same name but different targets.");
     }
     return new Candidate(image, new SchemaContent(sent.type(), sent.text(), references, sent.metadata()),
-        Objects.requireNonNullElse(submission.normalize(), image.effectiveConfig(subject).normalize()),
+        Objects.requireNonNullElse(submission.normalize(), image.effectiveConfig(subject).normalize()), rule,
         schemas.permits());
   }
 

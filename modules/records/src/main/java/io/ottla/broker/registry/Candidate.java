@@ -2,6 +2,7 @@ package io.ottla.broker.registry;
 
 import io.ottla.broker.registry.format.InvalidSchemaException;
 import io.ottla.broker.registry.format.ParsedSchema;
+import io.ottla.broker.registry.format.PathRule;
 import io.ottla.common.error.ErrorCode;
 import io.ottla.common.error.OttlaException;
 import io.ottla.common.memory.HeldMemory;
@@ -10,6 +11,7 @@ import io.ottla.common.metadata.registry.RegistryLimits;
 import io.ottla.common.metadata.registry.SchemaContent;
 import io.ottla.common.metadata.registry.SchemaReference;
 import java.util.Comparator;
+import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -22,6 +24,7 @@ final class Candidate implements AutoCloseable {
 
   private final SchemaContent sent;
   private final boolean normalize;
+  private final PathRule rule;
   private final SchemaSource source;
   private final ParserPermits permits;
   private @Nullable ParsedSchema parsed;
@@ -29,12 +32,13 @@ final class Candidate implements AutoCloseable {
   private @Nullable OttlaException strictFailure;
 
   /** @param sent its references exist in the image */
-  Candidate(RegistryImage image, SchemaContent sent, boolean normalize, ParserPermits permits) {
+  Candidate(RegistryImage image, SchemaContent sent, boolean normalize, PathRule rule, ParserPermits permits) {
     if (image.dependencies(sent.references()).size() > RegistryLimits.MAX_REFERENCES) {
       throw tooManyReferences();
     }
     this.sent = sent;
     this.normalize = normalize;
+    this.rule = rule;
     this.permits = permits;
     this.source = SchemaSource.of(image, sent);
     if (!sent.references().isEmpty() && source.characters() > MAX_TOTAL_CHARACTERS) {
@@ -55,6 +59,22 @@ final class Candidate implements AutoCloseable {
 
   boolean normalize() {
     return normalize;
+  }
+
+  /** Returns whether the sender may number messages differently than a stored schema with the very same text. */
+  boolean maySkipDeclaredEntries() {
+    return rule == PathRule.DECLARED_WITHOUT_ENTRIES && sent.text().contains("map_entry");
+  }
+
+  String lookupKey() {
+    ParsedSchema schema = parsed();
+    return permits.run(characters(), () -> source.lookupKey(schema));
+  }
+
+  /** Returns the content that a registration below metadata level 5 stores, if it is known to differ. */
+  Optional<SchemaContent> compiled() {
+    return Optional.ofNullable(normalize ? null : parsed().layout().compiledText())
+        .map(text -> new SchemaContent(sent.type(), text, sent.references(), sent.metadata()));
   }
 
   long characters() {
@@ -104,7 +124,7 @@ final class Candidate implements AutoCloseable {
   private ParsedSchema parse() {
     try {
       permits.requireHeapFor(source.characters());
-      return source.parse(true);
+      return source.parse(true, rule);
     } catch (InvalidSchemaException e) {
       strictFailure = RegistryErrors.of(e);
       if (e.isTooLarge()) {
@@ -112,7 +132,7 @@ final class Candidate implements AutoCloseable {
       }
     }
     try {
-      return source.parse(false);
+      return source.parse(false, rule);
     } catch (InvalidSchemaException e) {
       throw RegistryErrors.of(e);
     }

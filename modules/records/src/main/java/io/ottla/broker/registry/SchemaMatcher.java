@@ -1,11 +1,13 @@
 package io.ottla.broker.registry;
 
-import io.ottla.broker.registry.format.InvalidSchemaException;
 import io.ottla.broker.registry.format.ParsedSchema;
+import io.ottla.broker.registry.format.PathLayout;
 import io.ottla.common.metadata.registry.RegistryImage;
 import io.ottla.common.metadata.registry.SchemaContent;
+import io.ottla.common.metadata.registry.SchemaType;
 import io.ottla.common.metadata.registry.StoredSchema;
 import io.ottla.common.metadata.registry.SubjectVersion;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -16,39 +18,57 @@ import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 
 /**
- * Finds the version of a subject that has a client's schema. Another release may have printed the stored text, so if no
- * text is equal, both sides are printed again and compared. Thread-safe.
+ * Finds the version of a subject that has a client's schema. If no text is equal, the matcher compares one key, the
+ * normalized schema with Avro's references resolved, and the message paths. Thread-safe.
  */
 final class SchemaMatcher {
   private static final Pattern AVRO_NAME = Pattern.compile("\"(?:name|doc)\":\"([\\w ]++)");
-  private static final Pattern PROTOBUF_NAME = Pattern.compile("\\s(\\w++) = \\d");
+  /** Omits the fields of an entry type, which a map does not name. */
+  private static final Pattern PROTOBUF_NAME = Pattern.compile("\\s(?!key |value )(\\w++) = \\d");
   private static final Pattern JSON_NAME = Pattern.compile("[{\\[:,]\"([A-Za-z_][\\w ]*+)");
 
   private final RegisteredSchemas schemas;
   /** The hashes by id. They spare a registration the parsing of all versions of its subject. */
   private final Map<Integer, Hashes> hashes = new ConcurrentHashMap<>();
 
-  /** The hash codes of what {@link #printed} returns for a stored schema, without and with normalization. */
-  private record Hashes(long revision, int plain, int normalized) {}
+  /** The hash codes of a stored schema's lookup key and serialized text. */
+  private record Hashes(long revision, int key, int serialized) {}
+
+  /** Determines how much a stored schema may differ from the candidate. */
+  enum Purpose {
+    /** The stored schema replaces the candidate, so the metadata and the references must be equal. */
+    IDENTITY,
+    /** The candidate may omit the metadata, and may define Avro's referenced types itself. */
+    REGISTRATION,
+    /** Nothing is stored, so the candidate may also have other references for the same Avro types. */
+    LOOKUP
+  }
 
   SchemaMatcher(RegisteredSchemas schemas) {
     this.schemas = schemas;
   }
 
-  /** Returns the highest live version with the schema, or else the highest soft-deleted one if those are included. */
-  Optional<RegisteredVersion> find(RegistryImage image, String subject, Candidate candidate, boolean includeDeleted) {
-    return findIn(image, subject, candidate, false)
-        .or(() -> includeDeleted ? findIn(image, subject, candidate, true) : Optional.empty());
+  /** Returns the live version that is closest to the candidate, and among equally close versions the highest. */
+  Optional<RegisteredVersion> findLive(RegistryImage image, String subject, Candidate candidate, Purpose purpose) {
+    return findText(image, subject, candidate, false).or(() -> scan(image, subject, candidate, purpose, false))
+        .map(found -> RegisteredVersion.of(image, found));
   }
 
-  private Optional<RegisteredVersion> findIn(RegistryImage image, String subject, Candidate candidate,
+  /** Like {@link #findLive}, for a candidate that has no live version. */
+  Optional<RegisteredVersion> findDeleted(RegistryImage image, String subject, Candidate candidate, Purpose purpose) {
+    return findText(image, subject, candidate, true).or(() -> scan(image, subject, candidate, purpose, true))
+        .map(found -> RegisteredVersion.of(image, found));
+  }
+
+  private static Optional<SubjectVersion> findText(RegistryImage image, String subject, Candidate candidate,
       boolean deleted) {
-    return image.find(subject, candidate.sent(), deleted)
-        .or(() -> image.find(subject, candidate.canonical(), deleted))
-        .or(() -> scan(image, subject, candidate, deleted)).map(found -> RegisteredVersion.of(image, found));
+    return image.find(subject, candidate.sent(), deleted).filter(_ -> !candidate.maySkipDeclaredEntries())
+        .or(() -> candidate.compiled().flatMap(content -> image.find(subject, content, deleted)))
+        .or(() -> image.find(subject, candidate.canonical(), deleted));
   }
 
-  private Optional<SubjectVersion> scan(RegistryImage image, String subject, Candidate candidate, boolean deleted) {
+  private Optional<SubjectVersion> scan(RegistryImage image, String subject, Candidate candidate, Purpose purpose,
+      boolean deleted) {
     List<SubjectVersion> versions = image.subject(subject).stream()
         .flatMap(known -> known.versions().descendingMap().values().stream())
         .filter(version -> version.deleted() == deleted).toList();
@@ -58,12 +78,31 @@ final class SchemaMatcher {
     if (hashes.size() > 2 * image.schemas().size()) {
       hashes.keySet().removeIf(id -> image.schema(id).isEmpty());
     }
-    String wanted = printed(candidate);
+    String key = candidate.lookupKey();
     String addedName = addedName(candidate, image.schema(versions.getFirst().id()).orElseThrow().text());
     return versions.stream().filter(one -> {
       StoredSchema stored = image.schema(one.id()).orElseThrow();
-      return stored.text().contains(addedName) && matches(stored, candidate, wanted);
-    }).findFirst();
+      // A reference of the stored schema may have the name.
+      return (stored.text().contains(addedName) || !hasSameReferences(stored, candidate))
+          && matches(image, stored, candidate, key, purpose);
+    }).max(Comparator.comparing((SubjectVersion one) -> image.schema(one.id()).orElseThrow(),
+        closeness(image, candidate)).thenComparingInt(SubjectVersion::version));
+  }
+
+  /** Earlier releases and imports have stored versions with equal keys. Each client must keep getting its own id. */
+  private Comparator<StoredSchema> closeness(RegistryImage image, Candidate candidate) {
+    ParsedSchema parsed = candidate.parsed();
+    return Comparator.comparing((StoredSchema one) -> Objects.equals(one.metadata(), candidate.sent().metadata()))
+        .thenComparing(one -> hasSameReferences(one, candidate))
+        .thenComparing(one -> layout(one).paths().equals(parsed.layout().compiledPaths()))
+        .thenComparing(one -> parsed.layout().fits(layout(one)))
+        .thenComparing(
+            one -> !candidate.normalize() && hashes(image, one).serialized() == parsed.serializedText().hashCode());
+  }
+
+  PathLayout layout(StoredSchema stored) {
+    ParsedSchema parsed = stored.type() == SchemaType.PROTOBUF ? schemas.parsedOrNull(stored) : null;
+    return parsed == null ? PathLayout.NONE : parsed.layout();
   }
 
   /**
@@ -82,52 +121,59 @@ final class SchemaMatcher {
   }
 
   /** Returns whether a stored schema is the candidate, apart from how it is printed. */
-  boolean matches(StoredSchema stored, Candidate candidate) {
-    return matches(stored, candidate, printed(candidate));
+  boolean isIdentical(RegistryImage image, StoredSchema stored, Candidate candidate) {
+    return matches(image, stored, candidate, candidate.lookupKey(), Purpose.IDENTITY);
   }
 
-  private boolean matches(StoredSchema stored, Candidate candidate, String wanted) {
+  private boolean matches(RegistryImage image, StoredSchema stored, Candidate candidate, String key, Purpose purpose) {
+    if (!attributesMatch(stored, candidate, purpose)) {
+      return false;
+    }
+    String sent = candidate.sent().text();
+    Hashes known = hashes(image, stored);
+    ParsedSchema parsed =
+        known.key() == key.hashCode() || known.serialized() == sent.hashCode() ? schemas.parsedOrNull(stored) : null;
+    if (parsed == null) {
+      return false;
+    }
+    // The registry's own descriptor has another key if it lacks custom options that no import defines.
+    if (stored.type() == SchemaType.PROTOBUF && sent.equals(parsed.serializedText())) {
+      return true;
+    }
+    PathLayout layout = candidate.parsed().layout();
+    return (layout.fits(parsed.layout()) || (purpose == Purpose.LOOKUP && layout.mayReprint(parsed.layout())))
+        && key(image, stored, parsed).equals(key);
+  }
+
+  private static boolean attributesMatch(StoredSchema stored, Candidate candidate, Purpose purpose) {
     SchemaContent sent = candidate.sent();
-    if (stored.type() != sent.type() || !Objects.equals(stored.metadata(), sent.metadata())
-        || !Set.copyOf(stored.references()).equals(Set.copyOf(sent.references()))) {
-      return false;
-    }
-    Hashes known = hashes(stored);
-    if ((candidate.normalize() ? known.normalized() : known.plain()) != wanted.hashCode()) {
-      return false;
-    }
-    ParsedSchema parsed = schemas.parsedOrNull(stored);
-    if (parsed == null || !printed(parsed, candidate.normalize(), stored.text().length()).equals(wanted)) {
-      return false;
-    }
-    // A Protobuf descriptor lacks the custom options that no import defines, but a change to them is a new schema.
-    return candidate.normalize() || sent.text().equals(wanted) || printed(parsed, true, stored.text().length())
-        .equals(printed(candidate.parsed(), true, candidate.characters()));
+    boolean ignoresMetadata = purpose != Purpose.IDENTITY && sent.metadata() == null;
+    boolean ignoresReferences = sent.type() == SchemaType.AVRO && switch (purpose) {
+      case IDENTITY -> false;
+      case REGISTRATION -> sent.references().isEmpty();
+      case LOOKUP -> true;
+    };
+    return stored.type() == sent.type() && (ignoresMetadata || Objects.equals(stored.metadata(), sent.metadata()))
+        && (ignoresReferences || hasSameReferences(stored, candidate));
   }
 
-  private Hashes hashes(StoredSchema stored) {
+  private static boolean hasSameReferences(StoredSchema stored, Candidate candidate) {
+    return Set.copyOf(stored.references()).equals(Set.copyOf(candidate.sent().references()));
+  }
+
+  private Hashes hashes(RegistryImage image, StoredSchema stored) {
     Hashes known = hashes.get(stored.id());
     if (known == null || known.revision() != stored.revision()) {
       ParsedSchema parsed = schemas.parsedOrNull(stored);
-      int length = stored.text().length();
       known = parsed == null ? new Hashes(stored.revision(), 0, 0)
-          : new Hashes(stored.revision(), printed(parsed, false, length).hashCode(),
-              printed(parsed, true, length).hashCode());
+          : new Hashes(stored.revision(), key(image, stored, parsed).hashCode(), parsed.serializedText().hashCode());
       hashes.put(stored.id(), known);
     }
     return known;
   }
 
-  private String printed(Candidate candidate) {
-    return printed(candidate.parsed(), candidate.normalize(), candidate.characters());
-  }
-
-  /** The serialized text is the canonical text, except that a Protobuf file and its descriptor have the same. */
-  private String printed(ParsedSchema schema, boolean normalize, long characters) {
-    try {
-      return schemas.permits().run(characters, normalize ? schema::normalizedText : schema::serializedText);
-    } catch (InvalidSchemaException e) {
-      return schema.canonicalText(); // the other form exceeds the size limit
-    }
+  private String key(RegistryImage image, StoredSchema stored, ParsedSchema parsed) {
+    SchemaSource source = SchemaSource.of(image, stored.content());
+    return schemas.permits().run(source.characters(), () -> source.lookupKey(parsed));
   }
 }

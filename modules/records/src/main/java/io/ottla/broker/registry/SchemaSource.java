@@ -1,6 +1,9 @@
 package io.ottla.broker.registry;
 
+import io.ottla.broker.registry.format.InvalidSchemaException;
 import io.ottla.broker.registry.format.ParsedSchema;
+import io.ottla.broker.registry.format.PathRule;
+import io.ottla.broker.registry.format.avro.AvroReferences;
 import io.ottla.broker.registry.format.provider.SchemaFormats;
 import io.ottla.common.metadata.registry.RegistryImage;
 import io.ottla.common.metadata.registry.SchemaContent;
@@ -14,6 +17,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.SequencedMap;
 import java.util.Set;
+import java.util.TreeMap;
 
 /**
  * The input of a parser: a text and the texts of its transitive references.
@@ -48,8 +52,24 @@ record SchemaSource(SchemaType type, String text, SequencedMap<String, String> r
     return text.length() + references.values().stream().mapToLong(String::length).sum();
   }
 
-  /** Parses the text. The caller must hold a permit of {@link ParserPermits}. */
+  /** Parses a stored text. The caller must hold a permit of {@link ParserPermits}. */
   ParsedSchema parse(boolean strict) {
-    return SchemaFormats.of(type).parse(text, references, strict);
+    return parse(strict, PathRule.STORED);
+  }
+
+  ParsedSchema parse(boolean strict, PathRule rule) {
+    return SchemaFormats.of(type).parse(text, references, strict, rule);
+  }
+
+  /** Returns the text by which lookups compare the schema of this source. The caller must hold a permit. */
+  String lookupKey(ParsedSchema parsed) {
+    try {
+      return type == SchemaType.AVRO && !references.isEmpty()
+          ? AvroReferences.inline(parsed.canonicalText(), references.values())
+              .orElseGet(() -> parsed.lookupText() + new TreeMap<>(references))
+          : parsed.lookupText();
+    } catch (InvalidSchemaException e) {
+      return parsed.canonicalText(); // the other form exceeds the size limit
+    }
   }
 }

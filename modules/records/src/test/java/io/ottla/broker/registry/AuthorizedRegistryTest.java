@@ -2,130 +2,38 @@ package io.ottla.broker.registry;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
-import static org.mockito.Mockito.mock;
 
 import io.micrometer.core.instrument.MeterRegistry;
 import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
-import io.ottla.broker.admin.AdminFacade;
-import io.ottla.broker.admin.AdminGateway;
 import io.ottla.broker.heap.HeapAccount;
-import io.ottla.broker.runtime.BrokerView;
-import io.ottla.broker.security.Access;
-import io.ottla.broker.security.Authentication;
-import io.ottla.broker.security.ClientTransport;
 import io.ottla.broker.security.RequestContext;
-import io.ottla.broker.security.RequestUsage;
-import io.ottla.common.config.NodeConfig;
-import io.ottla.common.config.NodeSettings;
 import io.ottla.common.error.ErrorCode;
 import io.ottla.common.error.OttlaException;
 import io.ottla.common.memory.HeldMemory;
 import io.ottla.common.memory.MemoryBudget;
 import io.ottla.common.memory.MemoryUse;
-import io.ottla.common.metadata.MetadataDelta;
-import io.ottla.common.metadata.MetadataImage;
-import io.ottla.common.metadata.MetadataLevel;
-import io.ottla.common.metadata.MetadataRecord;
 import io.ottla.common.metadata.registry.CompatibilityLevel;
 import io.ottla.common.metadata.registry.RegistryConfig;
 import io.ottla.common.metadata.registry.RegistryMode;
 import io.ottla.common.metadata.registry.SchemaContent;
 import io.ottla.common.metadata.registry.SchemaReference;
 import io.ottla.common.metadata.registry.SchemaType;
-import io.ottla.common.registry.RegistryChange;
-import io.ottla.common.registry.RegistryRules;
-import io.ottla.common.security.Caller;
-import io.ottla.common.wire.admin.AdminRequest;
-import io.ottla.common.wire.admin.AdminResponse;
 import io.ottla.common.wire.admin.AlterRegistryConfigRequest;
-import io.ottla.common.wire.admin.RegisterSchemaRequest;
-import io.ottla.common.wire.admin.RegistryRequest;
-import java.time.Duration;
 import java.util.List;
-import java.util.Map;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.IntFunction;
 import org.junit.jupiter.api.Test;
 
 /** A broker whose image lags behind the controller's until it catches up. */
 class AuthorizedRegistryTest {
-  private final Cluster cluster = new Cluster();
+  private final LaggingCluster cluster = new LaggingCluster();
   private final MeterRegistry meters = new SimpleMeterRegistry();
   private final HeapAccount account = HeapAccount.fixed(20_000);
   private final MemoryBudget requests = new MemoryBudget(16 << 20);
   private final RegisteredSchemas schemas = new RegisteredSchemas(cluster, account, requests, meters);
-  private final RegistryFacade facade = facade();
-  private final RequestContext context =
-      new RequestContext(new Authentication(Caller.anonymous("127.0.0.1"), true, () -> true), "CLIENT",
-          mock(ClientTransport.class), mock(RequestUsage.class));
+  private final RegistryFacade facade = cluster.facade(schemas, meters);
+  private final RequestContext context = LaggingCluster.anonymous();
   private final AuthorizedRegistry registry = facade.forClient(context);
-
-  private static final class Cluster implements BrokerView, AdminGateway {
-    private MetadataImage committed = MetadataDelta.of(MetadataImage.EMPTY, 1, 1,
-        List.of(new MetadataRecord.FeatureLevel(MetadataLevel.FEATURE, MetadataLevel.RELEASE_0_3))).image();
-    private MetadataImage applied = committed;
-    private boolean reachable = true;
-    private Runnable onRequest = () -> {};
-
-    <R extends AdminResponse> R commit(RegistryRequest<R> request) {
-      RegistryChange<R> change = RegistryRules.decide(committed, request);
-      committed = MetadataDelta.of(committed, committed.index() + 1, 1, change.records()).image();
-      return change.response();
-    }
-
-    /** Registers a text through another broker, exactly as it is. */
-    void registerElsewhere(String subject, String text) {
-      commit(new RegisterSchemaRequest(subject, Submission.of(SchemaType.AVRO, text).content(),
-          committed.registry().revisions(subject, List.of())));
-    }
-
-    @Override
-    public <R extends AdminResponse> R administer(AdminRequest<R> request) {
-      onRequest.run();
-      R response = commit((RegistryRequest<R>) request);
-      applied = committed;
-      return response;
-    }
-
-    @Override
-    public boolean catchUp(Duration timeout) {
-      applied = reachable ? committed : applied;
-      return reachable;
-    }
-
-    @Override
-    public MetadataImage image() {
-      return applied;
-    }
-
-    @Override
-    public boolean awaitIndex(long index, Duration timeout) {
-      return index <= applied.index();
-    }
-
-    @Override
-    public int brokerId() {
-      return 1;
-    }
-
-    @Override
-    public long brokerEpoch() {
-      return 1;
-    }
-
-    @Override
-    public String clusterId() {
-      return "c1";
-    }
-  }
-
-  private RegistryFacade facade() {
-    NodeConfig config = NodeSettings.read(
-        Map.of("process.roles", "broker", "node.id", "1", "controller.quorum.bootstrap.servers", "127.0.0.1:1"));
-    Access access = new Access(config.security(), () -> cluster.image().security(), meters);
-    return new RegistryFacade(new AdminFacade(_ -> cluster, cluster, access), schemas,
-        new RegistryAccess(access, cluster));
-  }
 
   private static void assertFails(ErrorCode code, Runnable call) {
     assertThatThrownBy(call::run).isInstanceOfSatisfying(OttlaException.class,

@@ -41,7 +41,7 @@ public final class RegistryBodies {
       List.of(MediaTypes.REGISTRY, MediaTypes.REGISTRY_UNVERSIONED, MediaTypes.JSON, "application/octet-stream");
   /** Includes the other fields of a version object, because clients send responses back. */
   private static final Set<String> SCHEMA_FIELDS = Set.of("schema", "schemaType", "references", "metadata", "ruleSet",
-      "id", "version", "guid", "subject", "deleted", "ts");
+      "id", "version", "guid", "origin", "subject", "deleted", "ts");
   private static final Set<String> CONFIG_FIELDS = Set.of("compatibility", "compatibilityLevel", "normalize",
       "compatibilityPolicy", "defaultRuleSet", "overrideRuleSet");
   /** Ignoring one of these would make the registry accept or return other schemas than the client expects. */
@@ -74,7 +74,8 @@ public final class RegistryBodies {
     int version = integer(body.path("version"), "The field 'version'", ErrorCode.INVALID_SUBJECT_VERSION);
     Submission submission = new Submission(content, RegistryQuery.optionalFlag(request, "normalize"),
         id > 0 ? id : null, version > 0 ? version : null, guid(body.path("guid")),
-        RegistryQuery.flag(request, "force"));
+        RegistryQuery.flag(request, "force"),
+        constant(body, "origin", Submission.Origin.class, ErrorCode.INVALID_REGISTRY_SCHEMA));
     warnOfOthers(body, SCHEMA_FIELDS, response);
     memory.hold(before + (memory.bytes() - before) / TREE_TO_TEXT_RATIO);
     return submission;

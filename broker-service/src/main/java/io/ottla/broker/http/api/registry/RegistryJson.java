@@ -8,6 +8,7 @@ import io.ottla.broker.http.api.JsonBytes;
 import io.ottla.broker.http.api.docs.ApiDoc;
 import io.ottla.broker.http.api.docs.RecordShapes;
 import io.ottla.broker.registry.RegisteredVersion;
+import io.ottla.broker.registry.Submission;
 import io.ottla.common.metadata.registry.CompatibilityLevel;
 import io.ottla.common.metadata.registry.CompatibilityPolicy;
 import io.ottla.common.metadata.registry.RegistryConfig;
@@ -45,7 +46,9 @@ final class RegistryJson {
       List<RegistryReference> references, @Schema(description = METADATA) Map<String, Object> metadata,
       @Schema(description = "The ID of an import, in the mode `IMPORT`.") Integer id,
       @Schema(description = "The version of an import.") Integer version,
-      @Schema(description = "The GUID of an import.") UUID guid) {}
+      @Schema(description = "The GUID of an import.") UUID guid,
+      @Schema(description = "The kind of registry that an import copies, which determines Protobuf's message paths. "
+          + "The default is `OTTLA` with `force`, and otherwise `OTHER`.") Submission.Origin origin) {}
 
   record RegistryReference(
       @Schema(description = "An Avro full name, a Protobuf import path or a `$ref` URL.") String name,

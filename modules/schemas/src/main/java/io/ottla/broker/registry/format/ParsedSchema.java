@@ -17,6 +17,15 @@ public interface ParsedSchema {
     return canonicalText();
   }
 
+  /** Returns the normalized text without the differences that {@link #layout} describes. */
+  default String lookupText() {
+    return normalizedText();
+  }
+
+  default PathLayout layout() {
+    return PathLayout.NONE;
+  }
+
   /** Returns the lowest metadata level at which all brokers can parse the schema. */
   default int metadataLevel() {
     return MetadataLevel.RELEASE_0_3;

@@ -12,4 +12,9 @@ public interface SchemaFormat {
    * @throws InvalidSchemaException if the schema is invalid or too large
    */
   ParsedSchema parse(String text, SequencedMap<String, String> references, boolean strict);
+
+  /** Parses a schema with another rule than {@link PathRule#COMPILED}. Only Protobuf has message paths. */
+  default ParsedSchema parse(String text, SequencedMap<String, String> references, boolean strict, PathRule rule) {
+    return parse(text, references, strict);
+  }
 }

@@ -1,11 +1,14 @@
 package io.ottla.broker.registry.format.protobuf;
 
+import com.google.protobuf.DescriptorProtos.FileDescriptorProto;
 import com.google.protobuf.Descriptors.Descriptor;
 import com.google.protobuf.Descriptors.FileDescriptor;
 import io.ottla.broker.registry.format.Incompatibility;
 import io.ottla.broker.registry.format.InvalidPayloadException;
 import io.ottla.broker.registry.format.ParsedSchema;
+import io.ottla.broker.registry.format.PathLayout;
 import io.ottla.broker.registry.format.PayloadCodec;
+import io.ottla.broker.registry.format.protobuf.TextPrinter.Entries;
 import io.ottla.broker.registry.format.protobuf.codec.MessageTypes;
 import io.ottla.common.metadata.MetadataLevel;
 import java.util.ArrayList;
@@ -20,14 +23,20 @@ final class ProtobufSchema implements ParsedSchema {
   private final String canonicalText;
   private final String serializedText;
   private final long weight;
+  private final PathLayout layout;
+  private final Entries entries;
   private volatile @Nullable String normalizedText;
   private volatile @Nullable MessageTypes types;
 
-  ProtobufSchema(FileDescriptor file, String canonicalText, String serializedText, long descriptorBytes) {
+  ProtobufSchema(FileDescriptor file, String canonicalText, String serializedText, long descriptorBytes,
+      PathLayout layout, Entries entries) {
     this.file = file;
     this.canonicalText = canonicalText;
     this.serializedText = serializedText;
-    this.weight = BASE_WEIGHT + descriptorBytes + 3L * canonicalText.length() + serializedText.length();
+    this.weight = BASE_WEIGHT + descriptorBytes + 3L * canonicalText.length() + serializedText.length()
+        + layout.characters();
+    this.layout = layout;
+    this.entries = entries;
   }
 
   FileDescriptor file() {
@@ -44,10 +53,24 @@ final class ProtobufSchema implements ParsedSchema {
   public String normalizedText() {
     String text = normalizedText;
     if (text == null) {
-      text = TextPrinter.printSorted(new OptionInterpreter(file, new SchemaWeight()).source());
+      text = TextPrinter.printSorted(source(), entries);
       normalizedText = text;
     }
     return text;
+  }
+
+  @Override
+  public String lookupText() {
+    return TextPrinter.printSorted(NestedTypes.moveLast(source(), NestedTypes::isEntry), Entries.AS_MAPS);
+  }
+
+  private FileDescriptorProto source() {
+    return new OptionInterpreter(file, new SchemaWeight()).source();
+  }
+
+  @Override
+  public PathLayout layout() {
+    return layout;
   }
 
   @Override

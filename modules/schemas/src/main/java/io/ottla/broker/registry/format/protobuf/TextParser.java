@@ -252,7 +252,7 @@ final class TextParser {
     int comma = type.indexOf(", ");
     String entry = Names.mapEntryName(element.getName());
     parent.addNestedType(DescriptorProto.newBuilder().setName(entry)
-        .setOptions(MessageOptions.newBuilder().addUninterpretedOption(SourceOptions.MAP_ENTRY))
+        .setOptions(MessageOptions.newBuilder().setMapEntry(true).addUninterpretedOption(SourceOptions.MAP_ENTRY))
         .addField(newField("key", 1, type.substring("map<".length(), comma), element.getLocation()))
         .addField(newField("value", 2, type.substring(comma + 2, type.length() - 1), element.getLocation())));
     return field(element, entry).setLabel(Label.LABEL_REPEATED);

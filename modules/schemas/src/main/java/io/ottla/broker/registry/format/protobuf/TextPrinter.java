@@ -38,19 +38,27 @@ final class TextPrinter {
   private final SourceWriter out = new SourceWriter();
   private final boolean proto3;
   private final boolean sorts;
+  private final Entries entries;
 
-  private TextPrinter(FileDescriptorProto file, boolean sorts) {
-    this.proto3 = file.getSyntax().equals("proto3");
-    this.sorts = sorts;
+  /** How to print a declared entry type that precedes a message. Any other entry type is printed as a map. */
+  enum Entries {
+    AS_MAPS,
+    AS_MESSAGES
   }
 
-  static String print(FileDescriptorProto file) {
-    return new TextPrinter(file, false).file(file);
+  private TextPrinter(FileDescriptorProto file, boolean sorts, Entries entries) {
+    this.proto3 = file.getSyntax().equals("proto3");
+    this.sorts = sorts;
+    this.entries = entries;
+  }
+
+  static String print(FileDescriptorProto file, Entries entries) {
+    return new TextPrinter(file, false, entries).file(file);
   }
 
   /** Also sorts imports, options, fields and ranges, but not messages, enums or enum values. */
-  static String printSorted(FileDescriptorProto file) {
-    return new TextPrinter(file, true).file(file);
+  static String printSorted(FileDescriptorProto file, Entries entries) {
+    return new TextPrinter(file, true, entries).file(file);
   }
 
   private String file(FileDescriptorProto file) {
@@ -128,6 +136,21 @@ final class TextPrinter {
               + " needs a nested type of its own with the same name.");
         }
       }
+      if (entries == Entries.AS_MESSAGES) {
+        keepEntriesBeforeMessages();
+      }
+    }
+
+    private void keepEntriesBeforeMessages() {
+      boolean precedesMessage = false;
+      for (DescriptorProto type : message.getNestedTypeList().reversed()) {
+        if (!implicitTypeNames.contains(type.getName())) {
+          precedesMessage = true;
+        } else if (precedesMessage && NestedTypes.isEntry(type) && !NestedTypes.isGeneratedEntry(type)) {
+          implicitTypeNames.remove(type.getName());
+        }
+      }
+      implicitTypes.values().removeIf(type -> !implicitTypeNames.contains(type.getName()));
     }
 
     private boolean declares(FieldDescriptorProto field, DescriptorProto type) {

@@ -1,0 +1,57 @@
+package io.ottla.broker.registry;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
+import io.ottla.broker.registry.Submission.Origin;
+import io.ottla.broker.registry.format.ParsedSchema;
+import io.ottla.broker.security.RequestContext;
+import io.ottla.common.error.ErrorCode;
+import io.ottla.common.error.OttlaException;
+import io.ottla.common.metadata.MetadataLevel;
+import io.ottla.common.metadata.registry.SchemaType;
+import io.ottla.common.metadata.registry.StoredSchema;
+import org.jspecify.annotations.Nullable;
+
+/** One subject of a registry that starts at the metadata level of version 0.3. */
+final class RegistryFixture {
+  static final String SUBJECT = "s";
+  private static final RequestContext CONTEXT = LaggingCluster.anonymous();
+
+  final LaggingCluster cluster = new LaggingCluster();
+  private final RegistryFacade facade = cluster.facade(RegisteredSchemas.of(cluster), new SimpleMeterRegistry());
+  final AuthorizedRegistry client = facade.forClient(CONTEXT);
+  final RegistryAdmin admin = facade.admin(CONTEXT);
+
+  static Submission protobuf(String text, boolean normalize) {
+    return new Submission(Submission.of(SchemaType.PROTOBUF, text).content(), normalize, null, null, null, false);
+  }
+
+  RegistryFixture upgrade() {
+    cluster.raiseLevel(MetadataLevel.RELEASE_0_4);
+    return this;
+  }
+
+  StoredSchema register(Submission submission) {
+    return client.register(SUBJECT, submission).schema();
+  }
+
+  /** Sends the request with which the CLI restores or imports a Protobuf schema. */
+  StoredSchema copy(int id, String text, @Nullable Origin origin) {
+    return register(new Submission(protobuf(text, false).content(), false, id, null, null, true, origin));
+  }
+
+  /** Returns the id, or 0 if the lookup finds none. */
+  int lookUp(Submission submission) {
+    try {
+      return client.lookUp(SUBJECT, submission, false).schema().id();
+    } catch (OttlaException e) {
+      assertThat(e.code()).as(e.getMessage()).isIn(ErrorCode.SCHEMA_ID_NOT_FOUND, RegistryErrors.noSubject("").code());
+      return 0;
+    }
+  }
+
+  ParsedSchema parsed(StoredSchema stored) {
+    return client.resolve(stored.id()).parsed();
+  }
+}
