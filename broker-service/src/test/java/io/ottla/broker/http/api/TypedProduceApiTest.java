@@ -123,6 +123,16 @@ class TypedProduceApiTest {
   }
 
   @Test
+  void aTextKeyThatIsAlsoJsonKeepsItsBranch() throws Exception {
+    register("orders-key", json("['int','string','bytes']"));
+    broker.set("key.schema.validation", "full");
+    read(200, post(BODY, JSON, "{}", "Record-Key", "12"));
+    read(200, post(BODY, JSON, "{}", "Record-Key", "ok"));
+    assertThat(broker.records().stream().map(Record::key))
+        .containsExactlyInAnyOrder(new byte[] {0, 0, 0, 0, 2, 0, 24}, new byte[] {0, 0, 0, 0, 2, 2, 4, 'o', 'k'});
+  }
+
+  @Test
   void aSubjectAloneDoesNotChangeATopic() throws Exception {
     assertThat(read(200, post(BODY, JSON, "{'id':7}")).path("value_schema_id").isNull()).isTrue();
     assertThat(read(200, post(V3, JSON, "{'value':{'data':{'id':7}}}")).at("/value/type").asText()).isEqualTo("JSON");

@@ -16,6 +16,7 @@ import io.ottla.common.metadata.queue.QueueDefinition;
 import io.ottla.common.metadata.queue.QueueOwner;
 import io.ottla.common.metadata.queue.QueueSettings;
 import io.ottla.common.metadata.queue.Webhook;
+import io.ottla.common.metadata.registry.SchemaType;
 import io.ottla.common.record.Header;
 import io.ottla.common.record.Record;
 import io.ottla.common.security.Acl;
@@ -89,6 +90,17 @@ class QueueFilterTest {
     queue.failOver();
     assertThat(List.of(queue.counts().filtered(), queue.counts().lost(), queue.counts().available()))
         .containsExactly(4L, 1L, 0L);
+  }
+
+  @Test
+  void aFilterMatchesAValueThatIsDecodedWithTheNameOfItsBranch() {
+    broker.change(DecodeFixtures.schema("events", 2, SchemaType.AVRO, """
+        {"type":"record","name":"Event","fields":[{"name":"a","type":["string","bytes"]}]}""")
+        .toArray(MetadataRecord[]::new));
+    setFilter("value.a = \"ok\" or value.a = \"x\"");
+    produceTyped(DecodeFixtures.framed(2, 0, 4, 'n', 'o'), DecodeFixtures.framed(2, 0, 4, 'o', 'k'),
+        DecodeFixtures.framed(2, 0, 2, 'x'));
+    assertThat(receiveOffsets()).containsExactly(1L, 2L);
   }
 
   @Test

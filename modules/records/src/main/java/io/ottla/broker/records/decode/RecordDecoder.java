@@ -1,5 +1,6 @@
 package io.ottla.broker.records.decode;
 
+import io.ottla.broker.records.filter.Operand;
 import io.ottla.broker.registry.ResolvedSchema;
 import io.ottla.broker.registry.format.Frame;
 import io.ottla.broker.registry.format.InvalidPayloadException;
@@ -16,6 +17,7 @@ import io.ottla.common.metadata.settings.RecordPart;
 import io.ottla.common.record.Header;
 import io.ottla.common.record.PackedRecords;
 import java.nio.ByteBuffer;
+import java.util.BitSet;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
@@ -49,6 +51,8 @@ public final class RecordDecoder implements AutoCloseable {
   private boolean isFirstRecord = true;
   private long used;
   private long reserved;
+  private @Nullable BitSet keyBranches;
+  private @Nullable BitSet valueBranches;
 
   RecordDecoder(Decoding decoding, WriterSchemas schemas, HeldMemory memory) {
     this.decoding = decoding;
@@ -74,7 +78,9 @@ public final class RecordDecoder implements AutoCloseable {
     List<Header> headers = records.headers(index);
     try {
       DecodedField key = field(true, bytes, records.keyAt(index), records.keySize(index), headers);
+      keyBranches = output.namedBranches();
       DecodedField value = field(false, bytes, records.valueAt(index), records.valueSize(index), headers);
+      valueBranches = output.namedBranches();
       isFirstRecord = false;
       return key == null && value == null ? DecodedRecord.UNCHANGED : new DecodedRecord(key, value);
     } catch (OttlaException e) {
@@ -83,6 +89,13 @@ public final class RecordDecoder implements AutoCloseable {
       }
       return null;
     }
+  }
+
+  /** Returns the key or the value of the record that was decoded last, in the form that a filter tests. */
+  public Operand operand(RecordPart part, @Nullable DecodedField field) {
+    return field instanceof DecodedField.Json decoded
+        ? Operand.of(decoded.json(), part == RecordPart.KEY ? keyBranches : valueBranches)
+        : Operand.STORED;
   }
 
   private @Nullable DecodedField field(boolean isKey, byte[] bytes, int at, int size, List<Header> headers) {

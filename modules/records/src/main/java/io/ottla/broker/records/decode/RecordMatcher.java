@@ -9,6 +9,7 @@ import io.ottla.common.record.Header;
 import io.ottla.common.record.PackedRecords;
 import io.ottla.formats.json.JsonSyntax;
 import java.util.List;
+import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -84,7 +85,7 @@ public final class RecordMatcher implements AutoCloseable {
       return encoding.operand;
     }
     if (!(decoded instanceof DecodedField.Failed failed)) {
-      return Operand.of(DecodedField.jsonOf(decoded));
+      return Objects.requireNonNull(decoder).operand(field.isKey() ? RecordPart.KEY : RecordPart.VALUE, decoded);
     }
     // A topic that has become typed can still have plain JSON, which needs no schema.
     if (failed.equals(RecordDecoder.NO_SCHEMA_ID)

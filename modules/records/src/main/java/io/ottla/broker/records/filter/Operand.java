@@ -21,11 +21,6 @@ public final class Operand {
     this.namedBranches = namedBranches;
   }
 
-  /** Returns the operand for decoded JSON, or {@link #STORED} for null. */
-  public static Operand of(byte @Nullable [] json) {
-    return json == null ? STORED : of(json, null);
-  }
-
   /** Returns the operand for decoded JSON in which the objects at these indexes only name the branch of a union. */
   public static Operand of(byte[] json, @Nullable BitSet namedBranches) {
     return new Operand(Bytes.of(json), namedBranches);

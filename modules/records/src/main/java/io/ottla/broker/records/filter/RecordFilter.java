@@ -99,17 +99,7 @@ public final class RecordFilter {
 
   /** Returns whether the record at this index matches. No content of a record makes this method fail. */
   public boolean matches(PackedRecords records, int index) {
-    return matches(records, index, null, null);
-  }
-
-  /**
-   * Like {@link #matches(PackedRecords, int)}, for a record whose key or value has been decoded.
-   *
-   * @param keyJson the JSON that replaces the stored key, or null
-   * @param valueJson the JSON that replaces the stored value, or null
-   */
-  public boolean matches(PackedRecords records, int index, byte @Nullable [] keyJson, byte @Nullable [] valueJson) {
-    return test(records, index, Operand.of(keyJson), Operand.of(valueJson)) == Truth.TRUE;
+    return test(records, index, Operand.STORED, Operand.STORED) == Truth.TRUE;
   }
 
   /** Evaluates the filter. A result other than UNKNOWN holds for any content of the unknown operands. */

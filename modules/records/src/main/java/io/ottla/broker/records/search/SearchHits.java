@@ -1,12 +1,12 @@
 package io.ottla.broker.records.search;
 
-import io.ottla.broker.records.decode.DecodedField;
 import io.ottla.broker.records.decode.DecodedRecord;
 import io.ottla.broker.records.decode.RecordDecoder;
 import io.ottla.broker.records.fetch.PartitionRecords;
 import io.ottla.broker.records.filter.Operand;
 import io.ottla.broker.records.filter.RecordFilter;
 import io.ottla.broker.records.filter.Truth;
+import io.ottla.common.metadata.settings.RecordPart;
 import io.ottla.common.record.PackedRecords;
 import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
@@ -41,8 +41,8 @@ final class SearchHits implements SearchScan.Hits {
       return SearchScan.Verdict.LATER;
     }
     tested = decoded;
-    return SearchScan.Verdict
-        .of(filter.matches(records, index, DecodedField.jsonOf(decoded.key()), DecodedField.jsonOf(decoded.value())));
+    return SearchScan.Verdict.of(filter.test(records, index, decoder.operand(RecordPart.KEY, decoded.key()),
+        decoder.operand(RecordPart.VALUE, decoded.value())) == Truth.TRUE);
   }
 
   @Override

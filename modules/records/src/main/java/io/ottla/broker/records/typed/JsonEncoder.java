@@ -87,12 +87,16 @@ public final class JsonEncoder {
     long quoting = (long) QUOTING_FACTOR * text.remaining();
     hold(quoting);
     try {
-      write(selected, quoted(text), JsonMapping.PLAIN);
+      write(selected, quoted(text), JsonMapping.STRICT);
     } catch (InvalidPayloadException asString) {
       try {
         write(selected, text, JsonMapping.PLAIN);
       } catch (InvalidPayloadException asJson) {
-        throw asJson.jsonPointer().isEmpty() ? asString : asJson;
+        if (!asJson.jsonPointer().isEmpty()) {
+          throw asJson;
+        }
+        // This comes last so that a key such as 1234 keeps its bytes in a union of int, string and bytes.
+        write(selected, quoted(text), JsonMapping.PLAIN);
       }
     } finally {
       memory.add(-quoting);

@@ -150,7 +150,8 @@ class RecordFilterTest {
   void aNumberMatchesADecodedStringThatHoldsANumber(String filter, boolean matches) {
     PackedRecords stored = PackedRecords.of(List.of(new Record(0, 0, bytes("k"), new byte[5], List.of())));
     byte[] json = bytes("{\"amount\":\"12.50\",\"id\":\"7\",\"note\":\"1 rush\",\"empty\":\"\"}");
-    assertThat(RecordFilter.parse(filter).matches(stored, 0, null, json)).isEqualTo(matches);
+    assertThat(RecordFilter.parse(filter).test(stored, 0, Operand.STORED, Operand.of(json, null)))
+        .isEqualTo(Truth.of(matches));
   }
 
   @Test
