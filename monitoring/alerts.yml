@@ -231,7 +231,7 @@ groups:
         labels: {severity: page}
         annotations:
           summary: A log directory has less than 5% free space. When the disk is full, its partitions reject writes.
-          remedy: Reduce `retention.ms` or `retention.bytes` of the largest topics, or reassign partitions to other brokers.
+          remedy: Reduce `retention.ms` or `retention.bytes` of the largest topics, or reassign partitions to other brokers. If a queue holds records back, also reduce `retention.queue.grace.ms`.
       - alert: DiskFills
         expr: >-
           ottla_log_dir_bytes{kind="free"} / ignoring (kind) ottla_log_dir_bytes{kind="total"} < 0.15
@@ -240,7 +240,7 @@ groups:
         labels: {severity: warn}
         annotations:
           summary: A log directory has less than 15% free space, or is predicted to be full within four hours.
-          remedy: Reduce `retention.ms` or `retention.bytes` of the largest topics, or reassign partitions to other brokers.
+          remedy: Reduce `retention.ms` or `retention.bytes` of the largest topics, or reassign partitions to other brokers. If a queue holds records back, also reduce `retention.queue.grace.ms`.
       - alert: SlowDisk
         expr: >-
           histogram_quantile(0.99, sum by (cluster, instance, le) (
@@ -316,7 +316,7 @@ groups:
         labels: {severity: page}
         annotations:
           summary: Records were deleted from their topic before a queue or subscription settled them.
-          remedy: Find the queue with `ottla queues list` or `ottla_queue_records_lost`. Raise its topic's `retention.queue.grace.ms` or `retention.bytes`, and add workers. A new queue on a compacted topic also counts the topic's earlier gaps.
+          remedy: Find the queue with `ottla queues list` or `ottla_queue_records_lost`. Raise its topic's `retention.queue.grace.ms` or `retention.bytes`, and add workers. If a share consumer has created the queue, make retention wait with `ottla queues alter`, or delete the queue if it is unused. A new queue on a compacted topic also counts the topic's earlier gaps.
       - alert: HeapStateFull
         expr: sum by (cluster, instance) (ottla_heap_share_used_bytes) / on (cluster, instance) ottla_heap_state_limit_bytes > 0.75
         for: 10m

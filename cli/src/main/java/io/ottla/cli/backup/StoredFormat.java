@@ -46,7 +46,8 @@ final class StoredFormat {
   private static final Shape DELIVERY = OBJECT.with(TEXT, "name", "topic").with(TEXT_OR_NULL, "dead_letter_topic")
       .with(INT, "max_in_flight").optional(PROGRESS, "checkpoint");
   private static final Shape QUEUE = DELIVERY.with(INT, "lease_ms", "max_deliveries").with(LONG, "retry_delay_ms")
-      .optional(listOf(LONG), "retry_ms").optional(TEXT, "state").optional(BOOLEAN, "paused", "share_group");
+      .optional(listOf(LONG), "retry_ms").optional(TEXT, "state")
+      .optional(BOOLEAN, "paused", "share_group", "holds_retention");
   private static final Shape SUBSCRIPTION = DELIVERY.with(TEXT, "url", "state").with(INT, "timeout_ms")
       .with(listOf(LONG), "retry_ms").optional(listOf(TEXT), "header_names");
 

@@ -85,6 +85,8 @@ public final class ShareFixture {
   Runnable whileReading = () -> {};
   /** The leader's high watermark in every partition. */
   long readableEnd = Long.MAX_VALUE;
+  /** The batches that the leader returns for every read, unless the buffer is empty. */
+  ByteBuffer storedBatches = ByteBuffer.allocate(0);
   /** The callers of the last request to the coordinator. */
   List<Caller> forwardedFor = List.of();
   final HeapAccount account = HeapAccount.fixed(1 << 20);
@@ -136,9 +138,12 @@ public final class ShareFixture {
         TreePMap.empty());
   }
 
-  /** Returns one batch for each record. */
+  /** Returns the {@link #storedBatches}, or else one batch for each record. */
   private CoveringBatches read(TopicIdPartition partition, List<CoveringBatches.Range> ranges, int maxBytes) {
     whileReading.run();
+    if (storedBatches.hasRemaining()) {
+      return new CoveringBatches(storedBatches.duplicate(), readableEnd);
+    }
     ByteBuffer all = ByteBuffer.allocate(64 * 1024);
     String topic = broker.image().topic(partition.topicId()).orElseThrow().name();
     for (Record record : broker.topics.records(topic, partition.partition())) {
