@@ -221,6 +221,16 @@ class SchemaEvolutionApiTest {
   }
 
   @Test
+  void theRegistryReportsANewVersionOfTypedKeys() throws Exception {
+    set("key.schema.validation", "full");
+    avro("orders-key", contact(""));
+    String body = "{'schema':" + quoted(contact("").replaceFirst(",", ",'doc':'A key.',")) + "}";
+    assertThat(post(200, "/subjects/orders-key/versions", JSON, body).headers().allValues("Warning")).singleElement()
+        .asString().contains("key.schema.version=1");
+    assertThat(post(200, "/subjects/orders-key/versions", JSON, body).headers().allValues("Warning")).isEmpty();
+  }
+
+  @Test
   void anErrorQuotesOnlyASchemaThatTheClientMayRead() throws Exception {
     broker.set("value.subject.name.strategy", "RECORD_NAME");
     try (ClosedServer closed = new ClosedServer(Map.of())) {

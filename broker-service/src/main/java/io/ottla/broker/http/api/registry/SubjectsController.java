@@ -1,5 +1,6 @@
 package io.ottla.broker.http.api.registry;
 
+import io.ottla.broker.http.api.AuthenticationFilter;
 import io.ottla.broker.http.api.MediaTypes;
 import io.ottla.broker.http.api.Warnings;
 import io.ottla.broker.http.api.docs.ApiDoc;
@@ -10,10 +11,11 @@ import io.ottla.broker.registry.AuthorizedRegistry;
 import io.ottla.broker.registry.RegisteredVersion;
 import io.ottla.broker.registry.RegistrationWarnings;
 import io.ottla.broker.registry.RegistryAdmin;
+import io.ottla.broker.registry.RegistryFacade;
 import io.ottla.broker.registry.SubjectQueries;
 import io.ottla.broker.registry.Submission;
-import io.ottla.common.metadata.registry.StoredSchema;
 import io.ottla.common.metadata.registry.SchemaType;
+import io.ottla.common.metadata.registry.StoredSchema;
 import io.swagger.v3.oas.annotations.Operation;
 import io.swagger.v3.oas.annotations.Parameter;
 import io.swagger.v3.oas.annotations.media.Content;
@@ -39,10 +41,12 @@ import org.springframework.web.bind.annotation.RestController;
 public final class SubjectsController {
   private final RegistryBodies bodies;
   private final RegistrationWarnings warnings;
+  private final RegistryFacade facade;
 
-  public SubjectsController(RegistryBodies bodies, RegistrationWarnings warnings) {
+  public SubjectsController(RegistryBodies bodies, RegistrationWarnings warnings, RegistryFacade facade) {
     this.bodies = bodies;
     this.warnings = warnings;
+    this.facade = facade;
   }
 
   @Operation(operationId = "registerSchema", summary = "Register a schema",
@@ -59,10 +63,11 @@ public final class SubjectsController {
   @RegistryQuery.Format
   @RegistryQuery.ForceImport
   @PostMapping("/subjects/{subject}/versions")
-  RegistryVersion register(AuthorizedRegistry registry, SubjectQueries queries, @PathVariable String subject,
+  RegistryVersion register(SubjectQueries queries, @PathVariable String subject,
       HttpServletRequest request, HttpServletResponse response) throws IOException {
     Submission submission = bodies.schema(request, response);
-    RegisteredVersion registered = registry.register(subject, submission);
+    RegisteredVersion registered = facade.register(AuthenticationFilter.context(request), subject, submission,
+        warning -> Warnings.add(response, warning));
     warnings.of(registered).forEach(warning -> Warnings.add(response, warning));
     return RegistryVersion.of(registered, expectsOwnForm(request, submission) ? _ -> submission.content().text()
         : RegistryQuery.printer(queries, request, response));
