@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
+import io.ottla.common.id.TopicIdPartition;
 import io.ottla.common.metadata.MetadataLevel;
 import io.ottla.common.metadata.MetadataRecord;
 import io.ottla.common.metadata.MetadataRecord.RemoteRecord;
@@ -19,6 +20,7 @@ import io.ottla.common.wire.admin.AdoptClusterRequest;
 import io.ottla.common.wire.admin.CompleteRestoreRequest;
 import io.ottla.common.wire.replica.StorageMessages.BucketState;
 import io.ottla.common.wire.replica.StorageMessages.LeaderStatus;
+import io.ottla.common.wire.replica.StorageMessages.PositionsStatus;
 import io.ottla.common.wire.replica.StorageMessages.StatusResponse;
 import io.ottla.common.wire.replica.StorageMessages.SyncRequest;
 import io.ottla.common.wire.replica.StorageMessages.SyncResponse;
@@ -181,5 +183,23 @@ class StorageApiTest {
     json(server.get("admin", STORAGE), 409);
     post("admin", "/sync", 409);
     assertThat(syncs).isEmpty();
+  }
+
+  @Test
+  void fromLevel5ASyncAlsoStoresThePositionsBeforeItsUploads() throws Exception {
+    server.cluster.change(List.of(new MetadataRecord.FeatureLevel(MetadataLevel.FEATURE, MetadataLevel.RELEASE_0_4)));
+    post("admin", "/sync", 204);
+    assertThat(steps()).containsExactly("checkpoint", "upload 1", "upload 2", "checkpoint");
+  }
+
+  @Test
+  void theStatusHasTheLatestReportOfThePositionsAndNamesOnlyAVisiblePartition() throws Exception {
+    server.cluster.nodes.storageStatus = request -> new StatusResponse(BucketState.OK, List.of(), 1, List.of(),
+        request.brokerId() == 2 ? new PositionsStatus(10, 900, new TopicIdPartition(COLD, 1))
+            : new PositionsStatus(500, 500, null));
+    JsonNode status = json(server.get("admin", STORAGE), 200);
+    assertThat(status.path("positions_age_ms").asLong()).isEqualTo(900);
+    assertThat(status.path("positions_held_by").asText()).isEqualTo("cold-1");
+    assertThat(json(server.get("bob", STORAGE), 200).path("positions_held_by").isNull()).isTrue();
   }
 }

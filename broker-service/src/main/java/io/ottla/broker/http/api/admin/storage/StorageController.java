@@ -58,7 +58,8 @@ public final class StorageController {
     StorageOverview report = storage.status(topic);
     RemoteImage remote = report.remote();
     return new StorageResource("KafkaStorage", at.metadata("/storage", "/storage"), at.clusterId(), report.isEnabled(),
-        report.problems(), report.checkpointAgeMs(), remote.deletions().size(),
+        report.problems(), report.checkpointAgeMs(), report.positionsAgeMs(), report.positionsHeldBy(),
+        remote.deletions().size(),
         remote.sourceClusters().stream().map(id -> new StorageSource(id, remote.isAdopted(id))).toList(),
         report.brokers().stream().map(StorageController::broker).toList(),
         report.topics().stream().map(one -> topic(one, topic != null)).toList());
@@ -99,6 +100,7 @@ public final class StorageController {
   @ApiDoc(example = """
       {'kind':'KafkaStorage','metadata':{'self':'/storage','resource_name':'/storage'},'cluster_id':'c1',
       'is_enabled':true,'problems':[],'checkpoint_age_ms':12000,'pending_deletions':0,'sources':[],
+      'positions_age_ms':72000,'positions_held_by':'orders-0',
       'brokers':[{'broker_id':101,'bucket_state':'OK','errors':[]}],'topics':[{'topic_name':'orders','mode':'TIERED',
       'state':'ACTIVE','local_bytes':1048576,'remote_bytes':73400320,'upload_lag_ms':4000,'last_error':null,
       'partitions':null}]}""")
@@ -106,6 +108,12 @@ public final class StorageController {
       @Schema(description = "Whether a broker has `remote.storage.url`.") boolean isEnabled,
       @Schema(description = "Differences between the brokers' values of that setting.") List<String> problems,
       @Schema(description = "Null if no checkpoint is known.") @Nullable Long checkpointAgeMs,
+      @Schema(description = """
+          The age of the group offsets and queue positions that a restore would use. Null if it is unknown, as below \
+          metadata level 5.""") @Nullable Long positionsAgeMs,
+      @Schema(description = """
+          A partition whose upload newer positions await. Null if there is none, or if the client may not describe \
+          its topic.""") @Nullable String positionsHeldBy,
       @Schema(description = "The deleted or disabled topics that still have objects.") int pendingDeletions,
       @Schema(description = "The clusters from which topics were restored.") List<StorageSource> sources,
       List<StorageBroker> brokers, List<StorageTopic> topics) {}
