@@ -42,7 +42,7 @@ public record RemoteStorageSettings(
     @Name("remote.storage.cache.bytes") @DefaultValue("1073741824")
     @Min(value = 16 * 1024 * 1024, message = "must be at least 16777216, the size of two chunks")
     @Doc("The disk space in bytes for downloaded chunks, at least 16 MiB. Allow 32 MiB for each partition that "
-        + "consumers read from the bucket concurrently.")
+        + "consumers read from the bucket concurrently. If the cache is too small, some reads wait.")
     long cacheBytes,
     @Name("remote.storage.checkpoint.interval.ms") @DefaultValue("60000") @Positive(message = "must be at least 1")
     @Doc("The time in milliseconds between uploads of the cluster's state, if the state has changed.")

@@ -6,6 +6,7 @@ import io.ottla.broker.remote.bucket.BucketException;
 import io.ottla.broker.remote.bucket.RateLimit;
 import io.ottla.broker.remote.format.ObjectMeta;
 import io.ottla.broker.remote.format.RemoteObject;
+import io.ottla.broker.remote.read.ChunkPins.Admission;
 import io.ottla.broker.remote.status.RemoteStatus;
 import io.ottla.common.disk.DirectoryIo;
 import io.ottla.common.error.ErrorCode;
@@ -15,6 +16,8 @@ import java.io.InputStream;
 import java.io.UncheckedIOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
@@ -24,8 +27,6 @@ import java.util.function.Supplier;
  * directory. Methods throw like {@link Downloads#get} instead of waiting for the bucket. Thread-safe.
  */
 final class ChunkCache implements AutoCloseable {
-  private static final int MIN_ENTRIES = 4_096;
-
   /** Where chunks come from. */
   record Source(Bucket bucket, RateLimit rate, Indexes indexes, RemoteStatus status) {}
 
@@ -35,6 +36,7 @@ final class ChunkCache implements AutoCloseable {
   private final DownloadScheduler.Pool cleanup;
   private final ChunkFiles files;
   private final DirectoryIo io;
+  private final ChunkPins pins;
   private final Downloads<Chunk, ChunkFiles.Stored> chunks;
 
   ChunkCache(Source source, Path directory, ReadLimits limits, DownloadScheduler scheduler,
@@ -44,9 +46,10 @@ final class ChunkCache implements AutoCloseable {
     this.scheduler = scheduler;
     this.files = new ChunkFiles(directory);
     this.io = new DirectoryIo(directory.toString(), scheduler.clock());
+    this.pins = new ChunkPins(limits, scheduler.clock());
     this.chunks = new Downloads<>(new Downloads.Shape<>("ottla-remote-read", limits.threads(), limits.cacheBytes(),
-        Math.clamp(2 * (limits.cacheBytes() / limits.chunkBytes()), MIN_ENTRIES, Integer.MAX_VALUE),
-        ChunkFiles.Stored::length, stored -> ChunkFiles.delete(stored.path())), scheduler, limits.retryMs(), reporter);
+        limits.maxChunks(), ChunkFiles.Stored::length, stored -> ChunkFiles.delete(stored.path()), pins::isPinned),
+        scheduler, limits.retryMs(), reporter);
     this.cleanup = scheduler.newPool("ottla-remote-cache", 1);
     cleanup.execute(files::deleteOld); // a slow disk must not delay the broker's start
   }
@@ -74,24 +77,65 @@ final class ChunkCache implements AutoCloseable {
     return Math.min(end, limit);
   }
 
-  /** Throws unless all of the range is cached, and starts all missing downloads. */
-  void require(RemoteObject object, long position, long end) {
+  /**
+   * Throws unless all of the range is cached, and starts all missing downloads if the cache has space for them.
+   *
+   * @param start where the read has started. Its retry starts there too, so the chunks from there on are pinned.
+   */
+  void require(RemoteObject object, long start, long position, long end) {
     long needed = chunkAt(object, end - 1).end() - chunkAt(object, position).position();
     if (needed > limits.cacheBytes()) {
       throw ErrorCode.REMOTE_STORAGE_UNAVAILABLE.exception("A batch in tiered storage needs " + needed
           + " bytes of the chunk cache. Raise remote.storage.cache.bytes, which is " + limits.cacheBytes() + ".");
     }
+    admit(range(object, start, end), cachedEnd(object, position, end) == end);
     RemotePending first = null;
     for (long at = position; at < end; at = chunkAt(object, at).end()) {
       try {
         get(chunkAt(object, at));
       } catch (RemotePending e) {
         first = first == null ? e : first;
+      } catch (OttlaException e) {
+        pins.release(chunkAt(object, at)); // a corrupt chunk needs no space
+        throw e;
       }
     }
     if (first != null) {
       throw first;
     }
+  }
+
+  private void admit(List<Chunk> range, boolean cached) {
+    Admission admission = pins.acquire(range, cached);
+    if (admission != Admission.ADMITTED) {
+      throw new RemotePending(
+          admission == Admission.WAITING ? ErrorCode.REMOTE_READ_PENDING : ErrorCode.REMOTE_STORAGE_UNAVAILABLE,
+          "The records are in tiered storage, and other reads occupy the broker's chunk cache. Retry the request, or "
+              + "raise remote.storage.cache.bytes.",
+          scheduler.after(limits.retryMs() / 5));
+    }
+  }
+
+  /**
+   * Reports a successful read; see {@link ChunkPins#onRead}.
+   *
+   * @param next the position at which the reader's next read starts, or the object's size
+   */
+  void onRead(RemoteObject object, long start, long next, int bytes, boolean sequential) {
+    pins.onRead(range(object, start, Math.max(start + 1, next)), next < object.size() ? chunkAt(object, next) : null,
+        bytes, sequential);
+  }
+
+  void onSearched(RemoteObject object, long start, long end) {
+    pins.onSearched(range(object, start, end));
+  }
+
+  private List<Chunk> range(RemoteObject object, long start, long end) {
+    List<Chunk> range = new ArrayList<>();
+    for (long at = start; at < end; at = range.getLast().end()) {
+      range.add(chunkAt(object, at));
+    }
+    return range;
   }
 
   /** Fills the remainder of the buffer from a position of the object. */
@@ -124,9 +168,13 @@ final class ChunkCache implements AutoCloseable {
         scheduler.after(limits.retryMs() / 10));
   }
 
-  /** Starts a download unless the chunk is known, and returns whether it has started. */
+  /** Starts a download unless the chunk is known, and returns false if the cache has no space for it. */
   boolean prefetch(Chunk chunk) {
-    return chunks.prefetch(chunk, chunk.length(), () -> download(chunk));
+    boolean pinned = pins.acquireAhead(chunk);
+    if (pinned) {
+      chunks.prefetch(chunk, chunk.length(), () -> download(chunk));
+    }
+    return pinned;
   }
 
   int downloadsInProgress() {

@@ -7,8 +7,10 @@ import java.util.ArrayList;
 import java.util.Iterator;
 import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
+import java.util.function.Predicate;
 import java.util.function.Supplier;
 import java.util.function.ToLongFunction;
 import org.jspecify.annotations.Nullable;
@@ -28,9 +30,10 @@ final class Downloads<K, V> implements AutoCloseable {
    * @param name the name of the threads
    * @param size returns what a value counts towards {@code maxBytes}
    * @param onEvicted releases a value; it is called without the lock
+   * @param pinned selects the keys that are evicted last; it is called with the lock
    */
-  record Shape<V>(String name, int threads, long maxBytes, int maxEntries, ToLongFunction<V> size,
-      Consumer<V> onEvicted) {}
+  record Shape<K, V>(String name, int threads, long maxBytes, int maxEntries, ToLongFunction<V> size,
+      Consumer<V> onEvicted, Predicate<K> pinned) {}
 
   private final class Entry {
     private @Nullable V value;
@@ -43,7 +46,7 @@ final class Downloads<K, V> implements AutoCloseable {
     private @Nullable DownloadFailure failure;
   }
 
-  private final Shape<V> shape;
+  private final Shape<K, V> shape;
   private final DownloadScheduler scheduler;
   private final MonotonicClock clock;
   private final long retryMs;
@@ -56,7 +59,7 @@ final class Downloads<K, V> implements AutoCloseable {
   /** When a download last succeeded, or the first of the current downloads was requested. */
   private long progressMs;
 
-  Downloads(Shape<V> shape, DownloadScheduler scheduler, long retryMs, DownloadFailure.Reporter reporter) {
+  Downloads(Shape<K, V> shape, DownloadScheduler scheduler, long retryMs, DownloadFailure.Reporter reporter) {
     this.shape = shape;
     this.scheduler = scheduler;
     this.clock = scheduler.clock();
@@ -86,13 +89,11 @@ final class Downloads<K, V> implements AutoCloseable {
         : pending(entry.started ? entry.sinceMs : progressMs, entry.next);
   }
 
-  /** Starts a download that no reader waits for, unless the key is known. Returns whether it has started. */
-  synchronized boolean prefetch(K key, long reservedBytes, Supplier<V> download) {
-    if (entries.containsKey(key) || isSaturated()) {
-      return false;
+  /** Starts a download that no reader waits for, unless the key is known. */
+  synchronized void prefetch(K key, long reservedBytes, Supplier<V> download) {
+    if (!entries.containsKey(key) && !isSaturated()) {
+      start(key, null, reservedBytes, download);
     }
-    start(key, null, reservedBytes, download);
-    return true;
   }
 
   /** Returns the value if it is cached, and starts no download. */
@@ -212,10 +213,17 @@ final class Downloads<K, V> implements AutoCloseable {
 
   private List<V> evictTo(long maxBytes, @Nullable Entry kept) {
     List<V> evicted = new ArrayList<>();
-    Iterator<Entry> oldestFirst = entries.values().iterator();
+    evictTo(maxBytes, kept, shape.pinned(), evicted);
+    evictTo(maxBytes, kept, _ -> false, evicted);
+    return evicted;
+  }
+
+  private void evictTo(long maxBytes, @Nullable Entry kept, Predicate<K> spared, List<V> evicted) {
+    Iterator<Map.Entry<K, Entry>> oldestFirst = entries.entrySet().iterator();
     while ((bytes > maxBytes || entries.size() > shape.maxEntries()) && oldestFirst.hasNext()) {
-      Entry entry = oldestFirst.next();
-      if (!entry.loading && !entry.equals(kept)) {
+      Map.Entry<K, Entry> oldest = oldestFirst.next();
+      Entry entry = oldest.getValue();
+      if (!entry.loading && !entry.equals(kept) && !spared.test(oldest.getKey())) {
         oldestFirst.remove();
         bytes -= entry.bytes;
         if (entry.value != null) {
@@ -223,7 +231,6 @@ final class Downloads<K, V> implements AutoCloseable {
         }
       }
     }
-    return evicted;
   }
 
   @Override

@@ -25,7 +25,8 @@ final class Indexes implements AutoCloseable {
   Indexes(Manifests manifests, ReadLimits limits, DownloadScheduler scheduler, DownloadFailure.Reporter reporter) {
     this.manifests = manifests;
     this.cache = new Downloads<>(new Downloads.Shape<>("ottla-remote-index", THREADS, limits.heapBytes(),
-        (int) (limits.heapBytes() / ENTRY_BYTES), Indexes::heapBytes, _ -> {}), scheduler, limits.retryMs(), reporter);
+        (int) (limits.heapBytes() / ENTRY_BYTES), Indexes::heapBytes, _ -> {}, _ -> false), scheduler,
+        limits.retryMs(), reporter);
   }
 
   private static long heapBytes(Object value) {

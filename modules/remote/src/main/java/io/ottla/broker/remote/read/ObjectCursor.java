@@ -43,7 +43,7 @@ final class ObjectCursor {
     long headerEnd = position + BatchFormat.RECORDS;
     require(headerEnd <= object.size(), headerEnd);
     if (headerEnd > windowPosition + window.capacity()) {
-      cache.require(object, position, headerEnd);
+      cache.require(object, startPosition, position, headerEnd);
       long end = cache.cachedEnd(object, headerEnd, Math.min(object.size(), position + WINDOW_BYTES));
       window = ByteBuffer.allocate((int) (end - position));
       windowPosition = position;
@@ -88,7 +88,7 @@ final class ObjectCursor {
 
   /** Returns how many bytes to pass to {@link #read}: the whole batch, and what is cached of the limit after it. */
   int available(int maxBytes) {
-    cache.require(object, position, position + size);
+    cache.require(object, startPosition, position, position + size);
     return (int) (cache.cachedEnd(object, position + size, Math.min(object.size(), position + Math.max(size, maxBytes)))
         - position);
   }

@@ -2,7 +2,6 @@ package io.ottla.broker.remote.read;
 
 import io.ottla.broker.remote.format.RemoteObject;
 import io.ottla.common.error.OttlaException;
-import io.ottla.common.time.MonotonicClock;
 import java.util.Iterator;
 import java.util.LinkedHashMap;
 import java.util.function.Supplier;
@@ -15,21 +14,14 @@ final class Prefetcher {
   private static final int FIRST_WINDOW = 2;
   private static final int GROWTH = 4;
   private static final int MAX_WINDOWS = 4_096;
-  /** A chunk that no reader has reached within this time no longer keeps other chunks from being prefetched. */
-  private static final long ABANDONED_MS = 30_000;
 
   private final ChunkCache cache;
   private final ReadLimits limits;
-  private final MonotonicClock clock;
   private final LinkedHashMap<Chunk, Integer> windows = new LinkedHashMap<>(16, 0.75f, true);
-  /** The prefetched chunks that have not been read, with their times. They may fill half of the cache. */
-  private final LinkedHashMap<Chunk, Long> unread = new LinkedHashMap<>();
-  private long unreadBytes;
 
-  Prefetcher(ChunkCache cache, ReadLimits limits, MonotonicClock clock) {
+  Prefetcher(ChunkCache cache, ReadLimits limits) {
     this.cache = cache;
     this.limits = limits;
-    this.clock = clock;
   }
 
   /**
@@ -39,14 +31,8 @@ final class Prefetcher {
    * @param later returns the objects after the chunk's object
    */
   synchronized void onRead(Chunk current, boolean bulk, Supplier<Iterator<RemoteObject>> later) {
-    release(current);
-    while (!unread.isEmpty() && (unread.size() > MAX_WINDOWS
-        || clock.millis() - unread.firstEntry().getValue() > ABANDONED_MS)) {
-      release(unread.firstEntry().getKey());
-    }
     int window = windows.getOrDefault(current, bulk ? FIRST_WINDOW : 0);
     Iterator<RemoteObject> objects = later.get();
-    long ahead = 0;
     Chunk chunk = current;
     try {
       for (int i = 0; i < Math.max(1, window) && (chunk.end() < chunk.object().size() || objects.hasNext()); i++) {
@@ -55,13 +41,8 @@ final class Prefetcher {
         if (i == 0) {
           widen(chunk, Math.clamp((long) GROWTH * window, FIRST_WINDOW, ReadLimits.MAX_WINDOW));
         }
-        ahead += chunk.length();
-        if (i >= window || Math.max(ahead, unreadBytes + chunk.length()) > limits.cacheBytes() / 2
-            || cache.downloadsInProgress() >= limits.maxPrefetches()) {
+        if (i >= window || cache.downloadsInProgress() >= limits.maxPrefetches() || !cache.prefetch(chunk)) {
           return;
-        }
-        if (cache.prefetch(chunk) && unread.put(chunk, clock.millis()) == null) {
-          unreadBytes += chunk.length();
         }
       }
     } catch (OttlaException e) {
@@ -69,16 +50,15 @@ final class Prefetcher {
     }
   }
 
+  /** Returns whether a reader has recently requested the chunk before this one. */
+  synchronized boolean followsRead(Chunk chunk) {
+    return windows.containsKey(chunk);
+  }
+
   private void widen(Chunk chunk, int window) {
     windows.merge(chunk, window, Math::max);
     if (windows.size() > MAX_WINDOWS) {
       windows.remove(windows.firstEntry().getKey());
-    }
-  }
-
-  private void release(Chunk chunk) {
-    if (unread.remove(chunk) != null) {
-      unreadBytes -= chunk.length();
     }
   }
 }

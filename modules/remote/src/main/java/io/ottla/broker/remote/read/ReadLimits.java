@@ -18,11 +18,17 @@ public record ReadLimits(long cacheBytes, long heapBytes, int chunkBytes, int ma
   /** With 100 ms to the first byte, this many chunks in flight sustain about 2 GB/s. */
   static final int MAX_WINDOW = 32;
   private static final long RETRY_MS = 500;
+  private static final int MIN_CHUNKS = 4_096;
 
   /** @param bytesPerSecond the rate limit, or null. Prefetches then delay a waiting reader by at most a second. */
   public static ReadLimits of(long cacheBytes, long heapBytes, @Nullable Long bytesPerSecond) {
     return new ReadLimits(cacheBytes, heapBytes, CHUNK_BYTES,
         bytesPerSecond == null ? MAX_WINDOW : Math.clamp(bytesPerSecond / CHUNK_BYTES, 1, MAX_WINDOW), RETRY_MS);
+  }
+
+  /** Returns the number of chunks that the cache may hold, however small they are. */
+  int maxChunks() {
+    return Math.clamp(2 * (cacheBytes / chunkBytes), MIN_CHUNKS, Integer.MAX_VALUE);
   }
 
   /** Returns the number of download threads. Their chunks fill at most half of the cache, so each finds space. */

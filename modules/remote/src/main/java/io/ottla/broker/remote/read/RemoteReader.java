@@ -45,7 +45,7 @@ public final class RemoteReader implements RemoteRecords, AutoCloseable {
     this.indexes = new Indexes(manifests, limits, scheduler, reporter);
     this.chunks =
         new ChunkCache(new ChunkCache.Source(bucket, rate, indexes, status), directory, limits, scheduler, reporter);
-    this.prefetcher = new Prefetcher(chunks, limits, clock);
+    this.prefetcher = new Prefetcher(chunks, limits);
   }
 
   @Override
@@ -81,12 +81,12 @@ public final class RemoteReader implements RemoteRecords, AutoCloseable {
       ObjectMeta meta = indexes.meta(object);
       long position = meta.positionOfOffset(offset);
       try {
-        chunks.require(object, position, position + 1);
+        chunks.require(object, position, position, position + 1);
       } finally { // also while the chunk is being downloaded, but after its download has started
         prefetcher.onRead(chunks.chunkAt(object, position), maxBytes >= BULK_BYTES,
             () -> manifest.objectsFrom(object.endOffset(), Long.MIN_VALUE, indexes::page).iterator());
       }
-      return chunks.reading(() -> {
+      Batches found = chunks.reading(() -> {
         ObjectCursor cursor = new ObjectCursor(chunks, object, position);
         cursor.seek(offset);
         if (cursor.nextOffset() > upTo || (!atLeastOne && cursor.size() > maxBytes)) {
@@ -103,6 +103,10 @@ public final class RemoteReader implements RemoteRecords, AutoCloseable {
           throw e;
         }
       }, memory::retainUntil);
+      long next = found.nextOffset() < object.endOffset() ? meta.positionOfOffset(found.nextOffset()) : object.size();
+      chunks.onRead(object, position, next, found.bytes().remaining(),
+          prefetcher.followsRead(chunks.chunkAt(object, position)));
+      return found;
     }
 
     @Override
@@ -113,9 +117,10 @@ public final class RemoteReader implements RemoteRecords, AutoCloseable {
           break;
         }
         ObjectMeta meta = indexes.meta(object);
-        ObjectCursor cursor = new ObjectCursor(chunks, object,
-            Math.max(meta.positionOfTimestamp(timestamp), meta.positionOfOffset(from)));
+        long start = Math.max(meta.positionOfTimestamp(timestamp), meta.positionOfOffset(from));
+        ObjectCursor cursor = new ObjectCursor(chunks, object, start);
         Optional<OffsetAtTimestamp> found = chunks.reading(() -> find(cursor, timestamp, from, upTo, memory), _ -> {});
+        chunks.onSearched(object, start, cursor.position() + cursor.size());
         if (found.isPresent()) {
           return found;
         }
