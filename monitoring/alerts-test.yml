@@ -541,6 +541,15 @@ tests:
       - expr: count by (cluster) (ALERTS{alertname="RemoteObjectCorrupt",alertstate="firing"})
         eval_time: 20m
         exp_samples: [{labels: '{cluster="ill"}', value: 1}]
+  - name: RemoteDeletionsFailing
+    interval: 1m
+    input_series:
+      - {series: 'ottla_remote_errors_total{cluster="ill",instance="1",operation="delete"}', values: '0x5 1x60 2x60 3x10'}
+      - {series: 'ottla_remote_errors_total{cluster="well",instance="1",operation="delete"}', values: '0x5 1+1x20 21x110'}
+    promql_expr_test:
+      - expr: count by (cluster) (ALERTS{alertname="RemoteDeletionsFailing",alertstate="firing"})
+        eval_time: 130m
+        exp_samples: [{labels: '{cluster="ill"}', value: 1}]
   - name: CheckpointFailing
     interval: 1m
     input_series:

@@ -396,6 +396,14 @@ groups:
         annotations:
           summary: An object in the bucket is missing, corrupt or detached from its log. Consumers and restores cannot read its records.
           remedy: Find the object with `ottla storage status`, or search the broker's log for `event=remote_object_corrupt`. Restore it from the bucket's versions or a replica of the bucket, and check that no lifecycle rule deletes objects. If the log has `event=remote_records_detached` instead, see the troubleshooting table of the tiered storage guide.
+      - alert: RemoteDeletionsFailing
+        # A broker retries at least once an hour.
+        expr: sum by (cluster, instance) (increase(ottla_remote_errors_total{operation="delete"}[70m])) > 0
+        for: 2h
+        labels: {severity: warn}
+        annotations:
+          summary: The broker cannot list or delete objects in the bucket. Expired and deleted records stay there.
+          remedy: Run `ottla storage status` for the cause, and check the bucket's permissions. The broker retries within an hour.
       - alert: CheckpointFailing
         expr: max by (cluster) (ottla_remote_checkpoint_failing) > 0
         for: 10m

@@ -24,7 +24,6 @@ import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
-import software.amazon.awssdk.core.sync.RequestBody;
 import software.amazon.awssdk.services.s3.S3Client;
 import software.amazon.awssdk.services.s3.model.MultipartUpload;
 
@@ -90,22 +89,6 @@ class S3BucketIT extends BucketContract {
     assertThatThrownBy(() -> bucket.put("t/broken", broken)).isInstanceOf(UncheckedIOException.class);
 
     Waiting.until("the upload is aborted", Duration.ofSeconds(30), () -> unfinishedUploads().isEmpty());
-  }
-
-  @Test
-  void anAbandonedUploadIsAbortedOnceItIsOld() {
-    String key = prefix + "/t/abandoned";
-    try (S3Client client = SeaweedFs.shared().client()) {
-      String id = client.createMultipartUpload(create -> create.bucket(SeaweedFs.BUCKET).key(key)).uploadId();
-      client.uploadPart(part -> part.bucket(SeaweedFs.BUCKET).key(key).uploadId(id).partNumber(1),
-          RequestBody.fromString("part"));
-    }
-
-    bucket.abortUploads("t/", System.currentTimeMillis() - 60_000);
-    bucket.abortUploads("other/", Long.MAX_VALUE);
-    assertThat(unfinishedUploads()).containsExactly(key);
-    bucket.abortUploads("t/", System.currentTimeMillis() + 60_000);
-    assertThat(unfinishedUploads()).isEmpty();
   }
 
   private List<String> unfinishedUploads() {

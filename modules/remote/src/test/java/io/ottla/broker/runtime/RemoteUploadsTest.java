@@ -243,6 +243,28 @@ class RemoteUploadsTest extends SteppedBrokers {
   }
 
   @Test
+  void aFailingSweepBacksOffUpToAnHourAndStaysInTheStatus() {
+    tiered(1);
+    uploads.start();
+    uploads.sync(LONG);
+    AtomicLong attempts = new AtomicLong();
+    try (var _ = bucket.fail(Reason.DENIED, _ -> attempts.incrementAndGet() > 0)) {
+      clockMs.addAndGet(24 * 60 * MINUTE_MS);
+      await(() -> status.failure(RemoteStatus.Activity.DELETE) != null);
+      long failedMs = clockMs.addAndGet(120 * MINUTE_MS);
+      await(() -> requireNonNull(status.failure(RemoteStatus.Activity.DELETE)).timeMs() == failedMs);
+      awaitChecks();
+      long before = attempts.get();
+      clockMs.addAndGet(59 * MINUTE_MS);
+      awaitChecks();
+      assertThat(attempts).hasValue(before);
+      assertThat(status.failure(RemoteStatus.Activity.DELETE)).isNotNull();
+    }
+    clockMs.addAndGet(MINUTE_MS);
+    await(() -> status.failure(RemoteStatus.Activity.DELETE) == null);
+  }
+
+  @Test
   void aFailingAdoptionBacksOffExponentiallyUpToALimit() {
     UUID topic = unverified(1);
     AtomicLong attempts = new AtomicLong();

@@ -28,9 +28,4 @@ public record BoundedUploads(Bucket bucket, TransferMemory memory) implements Bu
   public void delete(String key) {
     bucket.delete(key);
   }
-
-  @Override
-  public void abortUploads(String prefix, long beforeMs) {
-    bucket.abortUploads(prefix, beforeMs);
-  }
 }

@@ -63,9 +63,6 @@ public interface Bucket {
   /** Deletes an object if it exists. */
   void delete(String key);
 
-  /** Aborts the unfinished multipart uploads below a prefix that started before a wall-clock time. */
-  void abortUploads(String prefix, long beforeMs);
-
   /** Reads a whole object. An object with more than {@code maxBytes} is {@link Reason#CORRUPT}. */
   default byte[] read(String key, int maxBytes) {
     try (InputStream in = get(key, 0, TO_END)) {

@@ -3,6 +3,7 @@ package io.ottla.broker.remote.copy;
 import io.ottla.broker.partition.CompactedLeader;
 import io.ottla.broker.partition.LocalReplica;
 import io.ottla.broker.remote.bucket.BucketException;
+import io.ottla.broker.remote.bucket.DeletionBackoff;
 import io.ottla.broker.remote.status.RemoteStatus;
 import io.ottla.broker.remote.status.RemoteStatus.Activity;
 import io.ottla.broker.runtime.BrokerView;
@@ -16,12 +17,12 @@ import java.util.List;
 import java.util.Objects;
 import java.util.Queue;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.CompletionException;
+import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.Executor;
-import java.util.concurrent.locks.LockSupport;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.locks.LockSupport;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -48,10 +49,10 @@ final class CopyJob implements Steps {
   private final PartitionCopy copy;
   private final Semaphore wakeUps = new Semaphore(0);
   private final Queue<CompletableFuture<Void>> syncs = new ConcurrentLinkedQueue<>();
+  private final DeletionBackoff sweepBackoff = new DeletionBackoff();
   private volatile boolean stopped;
   private volatile @Nullable String failure;
   private boolean reported;
-  private boolean sweepFailed;
 
   CopyJob(CompactedLeader leader, long generation, BrokerView broker, CopyServices services, Executor workers) {
     this.leader = leader;
@@ -168,18 +169,21 @@ final class CopyJob implements Steps {
 
   /** Deletes the due garbage. A failed deletion must not stop the copies. */
   private void sweep() {
+    if (!sweepBackoff.isDue(services.clock().millis())) {
+      return;
+    }
     try {
       boolean more = copy.sweep();
       while (more && wakeUps.availablePermits() == 0) {
         more = copy.sweep();
       }
-      if (sweepFailed) {
+      if (sweepBackoff.isFailing()) {
         status.succeeded(Activity.DELETE);
       }
-      sweepFailed = false;
+      sweepBackoff.succeeded();
     } catch (RuntimeException e) {
       if (!(e instanceof OttlaException)) {
-        sweepFailed = true;
+        sweepBackoff.failed(services.clock().millis());
         status.failed(Activity.DELETE, messageOf(e));
       }
     }

@@ -9,7 +9,6 @@ import io.ottla.common.config.RemoteStorageSettings;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.UncheckedIOException;
-import java.time.Instant;
 import java.util.Comparator;
 import java.util.Objects;
 import java.util.regex.Pattern;
@@ -17,12 +16,8 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import software.amazon.awssdk.core.ResponseInputStream;
 import software.amazon.awssdk.services.s3.model.GetObjectResponse;
-import software.amazon.awssdk.services.s3.model.ListMultipartUploadsResponse;
 import software.amazon.awssdk.services.s3.model.ListObjectsV2Response;
-import software.amazon.awssdk.services.s3.model.MultipartUpload;
 import software.amazon.awssdk.services.s3.model.NoSuchKeyException;
-import software.amazon.awssdk.services.s3.model.NoSuchUploadException;
-import software.amazon.awssdk.services.s3.model.Part;
 
 /** The objects below {@code remote.storage.url}. Creating it sends no request. */
 public final class S3Bucket implements Bucket, AutoCloseable {
@@ -97,48 +92,6 @@ public final class S3Bucket implements Bucket, AutoCloseable {
         return s3.deleteObject(delete -> delete.bucket(url.bucket()).key(fullKey).overrideConfiguration(limits));
       } catch (NoSuchKeyException e) {
         return e; // Amazon reports success, but some other servers do not
-      }
-    });
-  }
-
-  @Override
-  public void abortUploads(String prefix, long beforeMs) {
-    String fullPrefix = fullKey(prefix);
-    ListMultipartUploadsResponse page = ListMultipartUploadsResponse.builder().build();
-    do {
-      ListMultipartUploadsResponse previous = page;
-      page = requests.send("list the uploads in", prefix, 0,
-          (s3, limits) -> s3.listMultipartUploads(list -> list.bucket(url.bucket()).prefix(fullPrefix)
-              .keyMarker(previous.nextKeyMarker()).uploadIdMarker(previous.nextUploadIdMarker())
-              .overrideConfiguration(limits)));
-      page.uploads().stream().filter(upload -> upload.key().startsWith(fullPrefix) && startMs(upload) < beforeMs)
-          .forEach(this::abort);
-    } while (Boolean.TRUE.equals(page.isTruncated()) && !page.uploads().isEmpty());
-  }
-
-  /** Some servers do not list the start time, so the first part's time is used. Without parts, nothing is stored. */
-  private long startMs(MultipartUpload upload) {
-    if (upload.initiated() != null) {
-      return upload.initiated().toEpochMilli();
-    }
-    return requests.send("list the parts of", relative(upload.key()), 0, (s3, limits) -> {
-      try {
-        return s3.listParts(list -> list.bucket(url.bucket()).key(upload.key()).uploadId(upload.uploadId())
-            .maxParts(1).overrideConfiguration(limits)).parts().stream().map(Part::lastModified)
-            .filter(Objects::nonNull).mapToLong(Instant::toEpochMilli).min().orElse(Long.MAX_VALUE);
-      } catch (NoSuchUploadException e) {
-        return Long.MAX_VALUE; // the upload has ended meanwhile
-      }
-    });
-  }
-
-  private void abort(MultipartUpload upload) {
-    requests.send("abort the upload of", relative(upload.key()), 0, (s3, limits) -> {
-      try {
-        return s3.abortMultipartUpload(abort -> abort.bucket(url.bucket()).key(upload.key())
-            .uploadId(upload.uploadId()).overrideConfiguration(limits));
-      } catch (NoSuchUploadException e) {
-        return e; // another broker was faster
       }
     });
   }

@@ -96,7 +96,7 @@ final class Upload {
         .overrideConfiguration(limits)).eTag()));
   }
 
-  /** Does not wait, because the bucket may hang. If the request fails, the sweep aborts the upload later. */
+  /** Does not wait, because the bucket may hang. If the request fails, a lifecycle rule must remove the parts. */
   private void abort(String id, Exception failure) {
     try {
       var _ = requests.start(0, (s3, limits) -> s3.abortMultipartUpload(

@@ -127,9 +127,6 @@ final class Garbage {
       }
     }
     addOrphans(orphans, tiering.settings().deleteDelayMs());
-    for (String listed : directories) {
-      context.bucket().abortUploads(listed, oldMs);
-    }
     return true;
   }
 

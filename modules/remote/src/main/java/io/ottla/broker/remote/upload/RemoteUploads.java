@@ -7,13 +7,14 @@ import io.ottla.broker.log.LogFailedException;
 import io.ottla.broker.log.SliceGoneException;
 import io.ottla.broker.partition.LeaderOffsets;
 import io.ottla.broker.partition.LocalReplica;
+import io.ottla.broker.remote.bucket.DeletionBackoff;
 import io.ottla.broker.remote.bucket.TransferWorkers;
-import io.ottla.broker.remote.status.RemoteStatus.Activity;
 import io.ottla.broker.remote.status.RemoteStatus;
+import io.ottla.broker.remote.status.RemoteStatus.Activity;
 import io.ottla.broker.remote.status.RemoteTask;
+import io.ottla.broker.remote.store.RemoteCommits;
 import io.ottla.broker.remote.store.RemoteCommits.Kind;
 import io.ottla.broker.remote.store.RemoteCommits.Outcome;
-import io.ottla.broker.remote.store.RemoteCommits;
 import io.ottla.broker.runtime.BrokerView;
 import io.ottla.common.disk.DirectoryIo;
 import io.ottla.common.error.ErrorCode;
@@ -222,7 +223,7 @@ public final class RemoteUploads implements RemoteTask, AutoCloseable {
     private volatile long adoptionDueMs = Long.MIN_VALUE;
     private long adoptionBackoffMs;
     private @Nullable String lastProblem;
-    private boolean deletionFailed;
+    private final DeletionBackoff deletionBackoff = new DeletionBackoff();
 
     Task(LocalReplica replica) {
       this.id = replica.id();
@@ -329,18 +330,21 @@ public final class RemoteUploads implements RemoteTask, AutoCloseable {
     }
 
     private boolean collectGarbage() {
+      if (!deletionBackoff.isDue(cluster.monotonicMs())) {
+        return false;
+      }
       try {
         boolean more = uploader.collectGarbage();
-        if (deletionFailed) {
+        if (deletionBackoff.isFailing()) {
           context.status().succeeded(Activity.DELETE);
         }
-        deletionFailed = false;
+        deletionBackoff.succeeded();
         return more;
       } catch (RuntimeException e) {
-        if (!deletionFailed) {
+        if (!deletionBackoff.isFailing()) {
           LOG.warn("event=remote_deletion_failed partition={} reason=\"{}\"", id, e.getMessage());
         }
-        deletionFailed = true;
+        deletionBackoff.failed(cluster.monotonicMs());
         context.status().failed(Activity.DELETE, String.valueOf(e.getMessage()));
         return false;
       }

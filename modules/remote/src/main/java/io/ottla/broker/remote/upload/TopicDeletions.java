@@ -1,6 +1,7 @@
 package io.ottla.broker.remote.upload;
 
 import io.ottla.broker.remote.bucket.Bucket;
+import io.ottla.broker.remote.bucket.DeletionBackoff;
 import io.ottla.broker.remote.format.ObjectKeys;
 import io.ottla.broker.remote.format.ObjectKeys.Name;
 import io.ottla.broker.remote.status.RemoteStatus;
@@ -34,6 +35,7 @@ final class TopicDeletions {
   private final RemoteStatus status;
   private final Consumer<FinishRemoteDeletionRequest> controller;
   private final Map<RemoteDeletion, Long> firstSeenMs = new HashMap<>();
+  private final Map<RemoteDeletion, DeletionBackoff> backoffs = new HashMap<>();
 
   TopicDeletions(BrokerView view, Cluster cluster, UploadContext context,
       Consumer<FinishRemoteDeletionRequest> controller) {
@@ -48,18 +50,25 @@ final class TopicDeletions {
   boolean step() {
     MetadataImage image = view.image();
     firstSeenMs.keySet().retainAll(new HashSet<>(image.remote().deletions()));
+    backoffs.keySet().retainAll(firstSeenMs.keySet());
     List<Integer> brokers = image.brokers().keySet().stream().filter(image::isActive).toList();
     boolean again = false;
     for (RemoteDeletion deletion : image.remote().deletions()) {
       long waitedMs = cluster.monotonicMs() - firstSeenMs.computeIfAbsent(deletion, _ -> cluster.monotonicMs());
+      DeletionBackoff backoff = backoffs.computeIfAbsent(deletion, _ -> new DeletionBackoff());
+      if (!backoff.isDue(cluster.monotonicMs())) {
+        continue;
+      }
       long delayMs =
           image.topic(deletion.topicId()).map(image::settings).orElse(image.settings(Map.of())).fileDeleteDelayMs();
       if (waitedMs >= delayMs && !brokers.isEmpty() && !QuorumRecovery.inProgress(image) && cluster.allowsDeletion()
           && brokers.get(Math.floorMod(deletion.topicId().hashCode(), brokers.size())) == view.brokerId()) {
         try {
           again |= advance(deletion, image);
+          backoff.succeeded();
           status.succeeded(Activity.DELETE);
         } catch (RuntimeException e) {
+          backoff.failed(cluster.monotonicMs());
           LOG.warn("event=remote_deletion_failed topicId={} reason=\"{}\"", deletion.topicId(), e.getMessage());
           status.failed(Activity.DELETE, String.valueOf(e.getMessage()));
         }
@@ -78,9 +87,6 @@ final class TopicDeletions {
       if (deleteSome(ObjectKeys.topicDirectory(origin.clusterId(), origin.topicId()), Long.MAX_VALUE)) {
         return true;
       }
-    }
-    if (image.topic(deletion.topicId()).isEmpty()) {
-      bucket.abortUploads(directory, Long.MAX_VALUE);
     }
     controller.accept(new FinishRemoteDeletionRequest(deletion.topicId(), deletion.generation()));
     LOG.info("event=remote_topic_deleted topicId={} generation={}", deletion.topicId(), deletion.generation());

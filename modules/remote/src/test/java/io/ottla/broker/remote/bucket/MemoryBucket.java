@@ -12,7 +12,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.NavigableMap;
 import java.util.Objects;
-
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.concurrent.CopyOnWriteArrayList;
@@ -36,11 +35,10 @@ public final class MemoryBucket implements Bucket {
     PUT,
     GET,
     LIST,
-    DELETE,
-    ABORT
+    DELETE
   }
 
-  /** @param key the key, or the prefix of a listing or an abort */
+  /** @param key the key, or the prefix of a listing */
   public record Request(Operation operation, String key) {}
 
   /** A fault that lasts until it is closed. */
@@ -215,12 +213,6 @@ public final class MemoryBucket implements Bucket {
   public void delete(String key) {
     start(Operation.DELETE, key);
     objects.remove(key);
-  }
-
-  /** Only records the request, because a PUT here has no parts. */
-  @Override
-  public void abortUploads(String prefix, long beforeMs) {
-    start(Operation.ABORT, prefix);
   }
 
   private void start(Operation operation, String key) {

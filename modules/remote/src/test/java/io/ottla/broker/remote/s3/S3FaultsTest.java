@@ -2,9 +2,6 @@ package io.ottla.broker.remote.s3;
 
 import static com.github.tomakehurst.wiremock.client.WireMock.any;
 import static com.github.tomakehurst.wiremock.client.WireMock.anyUrl;
-import static com.github.tomakehurst.wiremock.client.WireMock.delete;
-import static com.github.tomakehurst.wiremock.client.WireMock.equalTo;
-import static com.github.tomakehurst.wiremock.client.WireMock.get;
 import static com.github.tomakehurst.wiremock.client.WireMock.ok;
 import static com.github.tomakehurst.wiremock.client.WireMock.post;
 import static com.github.tomakehurst.wiremock.client.WireMock.put;
@@ -179,29 +176,12 @@ class S3FaultsTest {
     assertThat(requests()).extracting(LoggedRequest::getUrl).contains("/logs/p/a?partNumber=2&uploadId=7");
   }
 
-  @Test
-  void onlyOldUploadsBelowThePrefixAreAborted() {
-    String page = "<ListMultipartUploadsResult>%s</ListMultipartUploadsResult>";
-    String upload = "<Upload><Key>%s</Key><UploadId>1</UploadId><Initiated>1970-01-0%dT00:00:00Z</Initiated></Upload>";
-    SERVER.stubFor(get(anyUrl()).willReturn(ok(page.formatted("<IsTruncated>true</IsTruncated>"
-        + "<NextKeyMarker>m</NextKeyMarker>" + upload.formatted("p/t/a", 1) + upload.formatted("p/t/recent", 9)))));
-    SERVER.stubFor(get(anyUrl()).withQueryParam("key-marker", equalTo("m"))
-        .willReturn(ok(page.formatted(upload.formatted("p/t/b", 1) + upload.formatted("p/other", 1)))));
-    SERVER.stubFor(delete(anyUrl()).willReturn(error(404, "NoSuchUpload")));
-
-    open().abortUploads("t/", Duration.ofDays(1).toMillis());
-
-    assertThat(requests()).extracting(LoggedRequest::getUrl).filteredOn(url -> url.contains("uploadId"))
-        .containsExactly("/logs/p/t/a?uploadId=1", "/logs/p/t/b?uploadId=1");
-  }
-
   /** Aiven #820: an upload hung, and the disk filled. */
   @Test
   void everyRequestToAServerThatNeitherReadsNorRespondsTimesOut() throws IOException {
     S3Bucket bucket = open(serve(socket -> socket.setReceiveBufferSize(1_024)), SHORT);
     List<Runnable> requests = List.of(() -> bucket.put("a", Content.of(new byte[Upload.PART_BYTES])),
-        () -> bucket.read("a", 10), () -> bucket.list("", false, null), () -> bucket.delete("a"),
-        () -> bucket.abortUploads("", 0));
+        () -> bucket.read("a", 10), () -> bucket.list("", false, null), () -> bucket.delete("a"));
 
     for (Runnable request : requests) {
       failure(Reason.UNAVAILABLE, request::run);

@@ -300,7 +300,6 @@ class PartitionUploaderTest {
     cluster.pass(DELAY_MS);
     assertThat(cluster.bucket.keys()).containsAll(spared).contains(young).doesNotContain(orphan)
         .containsAll(cluster.committedKeys());
-    assertThat(cluster.bucket.count(Operation.ABORT)).isOne();
   }
 
   @Test
