@@ -25,6 +25,7 @@ public final class CheckpointStore {
   private static final int MAX_BYTES = 1 << 30;
 
   private final Bucket bucket;
+  private volatile boolean readable;
 
   public CheckpointStore(Bucket bucket) {
     this.bucket = bucket;
@@ -114,6 +115,11 @@ public final class CheckpointStore {
     String key = directory(clusterId) + String.format(Locale.ROOT, "%020d-%015d.json", index, timeMs);
     byte[] bytes = CheckpointJson.encode(checkpoint);
     bucket.put(key, Content.of(bytes));
+    // Uploads wait for a checkpoint, so no record leaves the disk for a bucket that this broker may only write to.
+    if (!readable) {
+      bucket.read(key, 0, 1);
+      readable = true;
+    }
     return new Name(key, index, timeMs, bytes.length);
   }
 

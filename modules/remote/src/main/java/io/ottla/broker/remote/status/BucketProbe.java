@@ -10,8 +10,8 @@ import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Tests the bucket with one listing when an operator requests the status, so that wrong credentials are reported before
- * the first upload. At most one listing runs at a time, and its result is reused briefly. Thread-safe.
+ * Tests the bucket with a listing and a read when an operator requests the status, so that wrong credentials are
+ * reported before the first upload. At most one test runs at a time, and its result is reused briefly. Thread-safe.
  */
 public final class BucketProbe {
   private static final long REUSE_MS = 1_000;
@@ -25,7 +25,7 @@ public final class BucketProbe {
   /** @param error null if the state is OK */
   record Result(BucketState state, @Nullable String error) {}
 
-  /** @param patience how long a caller waits for the listing */
+  /** @param patience how long a caller waits for the result */
   public BucketProbe(Bucket bucket, MonotonicClock clock, Duration patience) {
     this.bucket = bucket;
     this.clock = clock;
@@ -42,14 +42,25 @@ public final class BucketProbe {
     if (latest == null || (latest.isDone() && clock.millis() - startedMs >= REUSE_MS)) {
       startedMs = clock.millis();
       latest =
-          CompletableFuture.supplyAsync(() -> list(clusterId), Thread.ofVirtual().name("ottla-bucket-probe")::start);
+          CompletableFuture.supplyAsync(() -> probe(clusterId), Thread.ofVirtual().name("ottla-bucket-probe")::start);
     }
     return latest;
   }
 
-  private Result list(String clusterId) {
+  private void read(Bucket.Entry entry) {
     try {
-      bucket.list(clusterId + "/checkpoints/", true, null);
+      bucket.read(entry.key(), 0, 1);
+    } catch (BucketException e) {
+      if (e.reason() != BucketException.Reason.MISSING) { // a newer checkpoint may have replaced this one
+        throw e;
+      }
+    }
+  }
+
+  private Result probe(String clusterId) {
+    try {
+      bucket.list(clusterId + "/checkpoints/", true, null).entries().reversed().stream()
+          .filter(entry -> entry.size() > 0).findFirst().ifPresent(this::read);
       return new Result(BucketState.OK, null);
     } catch (BucketException e) {
       return new Result(switch (e.reason()) {

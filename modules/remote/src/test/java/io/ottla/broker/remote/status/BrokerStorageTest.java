@@ -102,6 +102,17 @@ class BrokerStorageTest {
   }
 
   @Test
+  void aBucketThatDeniesReadsIsNamedButAReplacedCheckpointIsNot() {
+    bucket.store("c/checkpoints/1-1.json", new byte[10]);
+    assertThat(status().bucket()).isEqualTo(BucketState.OK);
+    Map.of(Reason.DENIED, BucketState.DENIED, Reason.MISSING, BucketState.OK).forEach((reason, state) -> {
+      try (MemoryBucket.Fault _ = bucket.fail(reason, request -> request.operation() == MemoryBucket.Operation.GET)) {
+        assertThat(status().bucket()).isEqualTo(state);
+      }
+    });
+  }
+
+  @Test
   void aHangingBucketDelaysNoStatusAndGetsOneRequest() {
     BrokerStorage storage = storage(Duration.ofMillis(20));
     try (MemoryBucket.Fault _ = bucket.hang(_ -> true)) {
