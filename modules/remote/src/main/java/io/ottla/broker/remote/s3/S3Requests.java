@@ -124,16 +124,7 @@ final class S3Requests implements AutoCloseable {
   private AwsCredentialsProvider credentials() {
     return switch (settings.credentialsProvider()) {
       case FILE -> new CredentialsFile(Objects.requireNonNull(settings.credentialsFile()));
-      case SDK -> {
-        AwsCredentialsProvider chain = DefaultCredentialsProvider.builder().build();
-        yield () -> {
-          try {
-            return chain.resolveCredentials();
-          } catch (RuntimeException e) {
-            throw new BucketException(Reason.DENIED, "The AWS SDK's default chain found no credentials.", e);
-          }
-        };
-      }
+      case SDK -> new SdkCredentials(DefaultCredentialsProvider.builder().build());
     };
   }
 
