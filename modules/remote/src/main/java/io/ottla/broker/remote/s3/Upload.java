@@ -126,7 +126,8 @@ final class Upload {
   }
 
   private RequestBody body(int size) {
-    return RequestBody.fromContentProvider(() -> new ByteArrayInputStream(buffer, 0, size), size, CONTENT_TYPE);
+    return RequestBody.fromContentProvider(() -> new YieldingBody(new ByteArrayInputStream(buffer, 0, size)), size,
+        CONTENT_TYPE);
   }
 
   private String md5(int size) {

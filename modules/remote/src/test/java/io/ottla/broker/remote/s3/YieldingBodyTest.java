@@ -1,0 +1,35 @@
+package io.ottla.broker.remote.s3;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.io.ByteArrayInputStream;
+import java.io.OutputStream;
+import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
+import java.util.concurrent.TimeUnit;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+
+@Timeout(60)
+class YieldingBodyTest {
+  @Test
+  void moreUploadsThanCarriersAllMakeProgressWithoutBlocking() throws InterruptedException {
+    int uploads = 4 * Runtime.getRuntime().availableProcessors();
+    CountDownLatch started = new CountDownLatch(uploads);
+    byte[] part = new byte[1 << 20];
+    try (ExecutorService threads = Executors.newVirtualThreadPerTaskExecutor()) {
+      for (int i = 0; i < uploads; i++) {
+        var _ = threads.submit(() -> {
+          started.countDown();
+          while (!threads.isShutdown()) {
+            new YieldingBody(new ByteArrayInputStream(part)).transferTo(OutputStream.nullOutputStream());
+          }
+          return true;
+        });
+      }
+
+      assertThat(started.await(30, TimeUnit.SECONDS)).isTrue();
+    }
+  }
+}
