@@ -60,6 +60,8 @@ remoteStorage:
   # The URL of an S3-compatible server. If empty, the brokers use Amazon's server in the region.
   endpoint: ""
   region: us-east-1
+  # If true, the brokers verify the server with the key `ca.crt` of the Secret ottla-remote-storage.
+  privateCa: false
   # The source of the bucket's credentials.
   #   file  The key `credentials` of the Secret ottla-remote-storage, in AWS's format.
   #   sdk   The AWS SDK's default chain, for example with a web identity.

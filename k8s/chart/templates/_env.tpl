@@ -106,6 +106,11 @@ that --set overrides the key `num.partitions` of a values file.
 {{- else }}
 - {name: OTTLA_REMOTE_STORAGE_S3_CREDENTIALS_PROVIDER, value: sdk}
 {{- end }}
+{{- if .privateCa }}
+- {name: OTTLA_REMOTE_STORAGE_S3_SSL_BUNDLE, value: bucket}
+- {name: SPRING_SSL_BUNDLE_PEM_BUCKET_TRUSTSTORE_CERTIFICATE, value: /run/secrets/remote-storage/ca.crt}
+- {name: SPRING_SSL_BUNDLE_PEM_BUCKET_RELOADONUPDATE, value: "true"}
+{{- end }}
 {{- if .encryptUsers }}
 - {name: OTTLA_REMOTE_STORAGE_SECRET_FILE, value: /run/secrets/remote-storage/secret}
 {{- end }}

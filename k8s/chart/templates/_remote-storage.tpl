@@ -8,6 +8,7 @@ are repeated here, because `helm upgrade --reuse-values` keeps those of the inst
 {{- $keys := list }}
 {{- if eq $storage.credentials "file" }}{{ $keys = append $keys "credentials" }}{{ end }}
 {{- if $storage.encryptUsers }}{{ $keys = append $keys "secret" }}{{ end }}
+{{- if $storage.privateCa }}{{ $keys = append $keys "ca.crt" }}{{ end }}
 {{- $_ := set $storage "secretKeys" $keys }}
 {{- if not $storage.egress }}
 {{- $endpoint := $storage.endpoint | default "https://" }}

@@ -104,6 +104,18 @@ class ChartValuesTest {
   }
 
   @Test
+  void aPrivateCaOfTheBucketBecomesAnSslBundle() throws IOException {
+    Rendering rendering = render("remoteStorage: {url: s3://logs, endpoint: 'https://store', privateCa: true}");
+
+    assertThat(NodeSettings.variables(rendering.variables("broker")))
+        .containsEntry("REMOTE_STORAGE_S3_SSL_BUNDLE", "bucket")
+        .containsEntry("SPRING_SSL_BUNDLE_PEM_BUCKET_TRUSTSTORE_CERTIFICATE",
+            rendering.container("broker").getVolumeMounts().getLast().getMountPath() + "/ca.crt");
+    assertThat(rendering.set("broker").getSpec().getTemplate().getSpec().getVolumes().getLast().getSecret().getItems())
+        .extracting(KeyToPath::getPath).containsExactly("credentials", "secret", "ca.crt");
+  }
+
+  @Test
   void aWebIdentityNeedsNoSecret() throws IOException {
     Rendering rendering = render("""
         remoteStorage:

@@ -3,13 +3,16 @@ package io.ottla.broker.boot;
 import io.ottla.broker.remote.bucket.RateLimit;
 import io.ottla.broker.remote.s3.S3Bucket;
 import io.ottla.common.config.NodeConfig;
+import io.ottla.common.http.PemBundles;
 import io.ottla.common.time.MonotonicClock;
 import java.util.Objects;
+import org.springframework.boot.ssl.SslBundles;
 import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Condition;
 import org.springframework.context.annotation.ConditionContext;
 import org.springframework.context.annotation.Conditional;
 import org.springframework.context.annotation.Configuration;
+import org.springframework.core.env.Environment;
 import org.springframework.core.type.AnnotatedTypeMetadata;
 
 /** Spring configuration of the bucket. A broker without {@code remote.storage.url} loads no class of the AWS SDK. */
@@ -28,8 +31,8 @@ class RemoteStorageWiring {
   }
 
   @Bean
-  S3Bucket bucket(NodeConfig config) {
-    return new S3Bucket(config.remoteStorage());
+  S3Bucket bucket(NodeConfig config, SslBundles bundles, Environment environment) {
+    return new S3Bucket(config.remoteStorage(), new PemBundles(bundles, environment));
   }
 
   @Bean

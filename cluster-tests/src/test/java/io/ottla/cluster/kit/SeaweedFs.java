@@ -15,6 +15,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
+import org.springframework.boot.ssl.DefaultSslBundleRegistry;
 import software.amazon.awssdk.auth.credentials.AwsBasicCredentials;
 import software.amazon.awssdk.auth.credentials.StaticCredentialsProvider;
 import software.amazon.awssdk.awscore.defaultsmode.DefaultsMode;
@@ -147,7 +148,7 @@ public final class SeaweedFs {
     Map<String, String> all = new HashMap<>(settings(prefix));
     all.putAll(Map.of("process.roles", "broker", "node.id", "1", "controller.quorum.bootstrap.servers", HOST + ":1"));
     all.putAll(otherSettings);
-    return new S3Bucket(NodeSettings.read(all).remoteStorage());
+    return new S3Bucket(NodeSettings.read(all).remoteStorage(), new DefaultSslBundleRegistry());
   }
 
   /** Returns a new client, for the requests that brokers do not send. */

@@ -27,6 +27,9 @@ public record RemoteStorageSettings(
     @Doc("Whether requests name the bucket in the path instead of the host name. Defaults to true if an endpoint is "
         + "set.")
     @Nullable Boolean pathStyle,
+    @Name("remote.storage.s3.ssl.bundle")
+    @Doc("The SSL bundle whose trust store verifies the bucket's server. By default, the JVM's trust store is used.")
+    @Nullable String sslBundle,
     @Name("remote.storage.s3.credentials.file")
     @Doc("A file in AWS's format, with `aws_access_key_id` and `aws_secret_access_key` in the section `[default]`. The "
         + "broker reloads it when it changes.")
@@ -82,6 +85,10 @@ public record RemoteStorageSettings(
     if (endpoint != null && !isServer(endpoint)) {
       throw new ConfigException("remote.storage.s3.endpoint must be http://HOST[:PORT] or https://HOST[:PORT], "
           + "without a user name, a password or a query, and without underscores in the host name");
+    }
+    if (sslBundle != null && endpoint != null && !endpoint.startsWith("https:")) {
+      throw new ConfigException("remote.storage.s3.ssl.bundle has no effect without TLS; use https:// in "
+          + "remote.storage.s3.endpoint, or remove the bundle");
     }
     if (credentialsProvider == CredentialsProvider.SDK && credentialsFile != null) {
       throw new ConfigException("remote.storage.s3.credentials.provider=sdk does not read "

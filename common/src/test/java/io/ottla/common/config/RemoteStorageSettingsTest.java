@@ -52,6 +52,13 @@ class RemoteStorageSettingsTest {
   }
 
   @Test
+  void anSslBundleNeedsTls() {
+    assertThatThrownBy(() -> read("remote.storage.s3.ssl.bundle", "b", "remote.storage.s3.endpoint", "http://store"))
+        .hasMessageContaining("no effect without TLS");
+    assertThat(read("remote.storage.s3.ssl.bundle", "b").remoteStorage().sslBundle()).isEqualTo("b");
+  }
+
+  @Test
   void theDefaultsFollowTheOtherSettings() {
     assertThat(read("remote.storage.url", "").remoteStorage().isEnabled()).isFalse();
     assertThat(read().remoteCacheDir()).hasToString("/a/remote-cache");

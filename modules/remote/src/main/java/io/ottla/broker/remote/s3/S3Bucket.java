@@ -14,6 +14,7 @@ import java.util.Objects;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
+import org.springframework.boot.ssl.SslBundles;
 import software.amazon.awssdk.core.ResponseInputStream;
 import software.amazon.awssdk.services.s3.model.GetObjectResponse;
 import software.amazon.awssdk.services.s3.model.ListObjectsV2Response;
@@ -28,14 +29,14 @@ public final class S3Bucket implements Bucket, AutoCloseable {
   private final Timeouts timeouts;
   private final S3Requests requests;
 
-  public S3Bucket(RemoteStorageSettings settings) {
-    this(settings, Timeouts.DEFAULT);
+  public S3Bucket(RemoteStorageSettings settings, SslBundles bundles) {
+    this(settings, bundles, Timeouts.DEFAULT);
   }
 
-  S3Bucket(RemoteStorageSettings settings, Timeouts timeouts) {
+  S3Bucket(RemoteStorageSettings settings, SslBundles bundles, Timeouts timeouts) {
     this.url = Objects.requireNonNull(settings.url());
     this.timeouts = timeouts;
-    this.requests = new S3Requests(settings, timeouts);
+    this.requests = new S3Requests(settings, bundles, timeouts);
   }
 
   @Override

@@ -2,6 +2,7 @@ package io.ottla.broker.remote.s3;
 
 import io.ottla.broker.remote.bucket.BucketException;
 import io.ottla.broker.remote.bucket.BucketException.Reason;
+import io.ottla.common.config.ConfigException;
 import io.ottla.common.config.RemoteStorageSettings;
 import java.net.URI;
 import java.time.Duration;
@@ -16,6 +17,9 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.function.BiFunction;
 import org.jspecify.annotations.Nullable;
+import org.springframework.boot.ssl.SslBundle;
+import org.springframework.boot.ssl.SslBundles;
+import org.springframework.boot.ssl.SslManagerBundle;
 import software.amazon.awssdk.auth.credentials.AwsCredentialsProvider;
 import software.amazon.awssdk.auth.credentials.DefaultCredentialsProvider;
 import software.amazon.awssdk.awscore.AwsRequestOverrideConfiguration;
@@ -23,6 +27,7 @@ import software.amazon.awssdk.awscore.defaultsmode.DefaultsMode;
 import software.amazon.awssdk.awscore.retry.AwsRetryStrategy;
 import software.amazon.awssdk.core.checksums.RequestChecksumCalculation;
 import software.amazon.awssdk.core.checksums.ResponseChecksumValidation;
+import software.amazon.awssdk.http.SdkHttpClient;
 import software.amazon.awssdk.http.urlconnection.UrlConnectionHttpClient;
 import software.amazon.awssdk.profiles.ProfileFile;
 import software.amazon.awssdk.regions.Region;
@@ -47,14 +52,32 @@ final class S3Requests implements AutoCloseable {
   private final ExecutorService threads = new ThreadPoolExecutor(0, MAX_THREADS, 1, TimeUnit.MINUTES,
       new SynchronousQueue<>(), Thread.ofPlatform().daemon().name("bucket-", 0).factory());
   private volatile @Nullable S3Client client;
+  private @Nullable SslManagerBundle tls;
 
   /** A request, which must apply the given timeouts. */
   interface Request<T> extends BiFunction<S3Client, AwsRequestOverrideConfiguration, T> {}
 
-  S3Requests(RemoteStorageSettings settings, Timeouts timeouts) {
+  S3Requests(RemoteStorageSettings settings, SslBundles bundles, Timeouts timeouts) {
     this.settings = settings;
     this.timeouts = timeouts;
     this.failures = new S3Failures(String.valueOf(settings.url()));
+    String name = settings.sslBundle();
+    if (name != null) {
+      try {
+        use(bundles.getBundle(name));
+      } catch (RuntimeException e) {
+        throw new ConfigException("remote.storage.s3.ssl.bundle=" + name + " cannot be used: " + e.getMessage()
+            + "; set spring.ssl.bundle.pem." + name + ".truststore.certificate to the CA of the bucket's server");
+      }
+      bundles.addBundleUpdateHandler(name, this::use);
+    }
+  }
+
+  /** Makes the next request create a client. The previous client stays open for its requests in progress. */
+  private synchronized void use(SslBundle bundle) {
+    SslManagerBundle managers = bundle.getManagers();
+    tls = SslManagerBundle.of(managers.getKeyManagerFactory(), managers.getTrustManagerFactory());
+    client = null;
   }
 
   /**
@@ -107,9 +130,7 @@ final class S3Requests implements AutoCloseable {
         .defaultsMode(DefaultsMode.STANDARD).credentialsProvider(credentials())
         .overrideConfiguration(all -> all.defaultProfileFile(ProfileFile.aggregator().build())
             .retryStrategy(AwsRetryStrategy.standardRetryStrategy().toBuilder().maxAttempts(MAX_ATTEMPTS).build()))
-        .httpClient(new AbortableUploads(UrlConnectionHttpClient.builder().connectionTimeout(timeouts.stall())
-            .socketTimeout(timeouts.stall()).proxyConfiguration(proxy -> proxy.useEnvironmentVariablesValues(false))
-            .build()))
+        .httpClient(new AbortableUploads(httpClient()))
         // Several S3-compatible servers reject checksum trailers and chunked encoding.
         .requestChecksumCalculation(RequestChecksumCalculation.WHEN_REQUIRED)
         .responseChecksumValidation(ResponseChecksumValidation.WHEN_REQUIRED)
@@ -117,6 +138,16 @@ final class S3Requests implements AutoCloseable {
             .pathStyleAccessEnabled(settings.usesPathStyle()));
     if (settings.endpoint() != null) {
       builder.endpointOverride(URI.create(settings.endpoint()));
+    }
+    return builder.build();
+  }
+
+  private SdkHttpClient httpClient() {
+    UrlConnectionHttpClient.Builder builder = UrlConnectionHttpClient.builder().connectionTimeout(timeouts.stall())
+        .socketTimeout(timeouts.stall()).proxyConfiguration(proxy -> proxy.useEnvironmentVariablesValues(false));
+    SslManagerBundle managers = tls;
+    if (managers != null) {
+      builder.tlsTrustManagersProvider(managers::getTrustManagers).tlsKeyManagersProvider(managers::getKeyManagers);
     }
     return builder.build();
   }

@@ -44,6 +44,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
+import org.springframework.boot.ssl.DefaultSslBundleRegistry;
 
 /** The S3 adapter against servers that fail, hang or are not S3 at all. */
 @Tag("recovery")
@@ -79,7 +80,8 @@ class S3FaultsTest {
     S3Bucket bucket = new S3Bucket(NodeSettings.read(Map.of("process.roles", "broker", "node.id", "1",
         "controller.quorum.bootstrap.servers", "127.0.0.1:1", "remote.storage.url", "s3://logs/p",
         "remote.storage.s3.endpoint", "http://127.0.0.1:" + port, "remote.storage.s3.region", "us-east-1",
-        "remote.storage.s3.credentials.file", keys.toString())).remoteStorage(), timeouts);
+        "remote.storage.s3.credentials.file", keys.toString())).remoteStorage(), new DefaultSslBundleRegistry(),
+        timeouts);
     resources.add(bucket);
     return bucket;
   }
