@@ -1,7 +1,7 @@
 # shellcheck shell=bash
 # .ci/run sources this file. Each function installs the missing tools of some stages.
 work=$PWD/.ottla/ci
-PATH=$work/node/bin:$PATH:$work/tools/bin:$work/seaweedfs/bin:$work/kubectl/bin
+PATH=$work/node/bin:$PATH:$work/tools/bin:$work/seaweedfs/bin:$work/minio/bin:$work/kubectl/bin
 # A test fails instead of being skipped if a program is missing.
 export REQUIRE_TOOLS=1 AWS_EC2_METADATA_DISABLED=true
 
@@ -61,6 +61,7 @@ need_test_programs() {
   need prlimit util-linux
   need systemd-analyze systemd
   command -v weed >/dev/null || conda_install seaweedfs seaweedfs
+  command -v minio >/dev/null || conda_install minio minio-server
   command -v kubectl >/dev/null || conda_install kubectl kubernetes-client
   cluster-tests/kafka-clients/install.sh
 }

@@ -8,6 +8,7 @@ import io.ottla.cluster.kit.BrokerApi.KeyedValue;
 import io.ottla.cluster.kit.ClusterHarness;
 import io.ottla.cluster.kit.Http;
 import io.ottla.cluster.kit.InProcessCli;
+import io.ottla.cluster.kit.Minio;
 import io.ottla.cluster.kit.Node;
 import io.ottla.cluster.kit.QuorumRecoveries;
 import io.ottla.cluster.kit.StoredRecord;
@@ -100,11 +101,13 @@ class TieredReadIT {
 
   /**
    * The recovery loses all uploads, and the enabling of tiering for two topics. Broker 101 loses its disk, so only the
-   * topic "intact" has a complete log.
+   * topic "intact" has a complete log. This test also covers brokers that use MinIO over HTTPS.
    */
   @Test
   void uploadedRecordsSurviveAQuorumRecoveryFromOlderMetadata(@TempDir Path files) throws IOException {
-    ClusterHarness lossy = ClusterHarness.of(1, 2).withKafka().withBucketLink("recovered");
+    ClusterHarness lossy = ClusterHarness.of(1, 2).withKafka().with("remote.log.manager.task.interval.ms", "1000")
+        .with("remote.storage.checkpoint.interval.ms", "10000");
+    Minio.shared().settings("recovered").forEach(lossy::with);
     boolean failed = true;
     ClusterHarness.deleteTree(ClusterHarness.place("TieredReadIT-recovered"));
     lossy.start(ClusterHarness.place("TieredReadIT-recovered"));
