@@ -25,6 +25,8 @@ public final class Options {
   @Option(names = "--kafka-version", paramLabel = "VERSION",
       description = "The version of Kafka's server (default: the client's, ${DEFAULT-VALUE}).")
   private String kafkaVersion = AppInfoParser.getVersion();
+  @Option(names = "--bucket-https", description = "Use HTTPS for the bucket of the tiered workloads; needs openssl.")
+  private boolean bucketHttps;
   @Option(names = "--base-port", paramLabel = "PORT",
       description = "The first of 120 ports on loopback (default: ${DEFAULT-VALUE}).")
   private int basePort = 28_000;
@@ -49,6 +51,10 @@ public final class Options {
     return kafkaVersion;
   }
 
+  public boolean bucketHttps() {
+    return bucketHttps;
+  }
+
   public int basePort() {
     return basePort;
   }
@@ -66,6 +72,7 @@ public final class Options {
   public String arguments() {
     return (smoke ? " --smoke" : "") + argument("--warmup", warmup(), WARMUP)
         + argument("--seconds", seconds(), SECONDS) + argument("--rounds", rounds(), ROUNDS)
+        + (bucketHttps ? " --bucket-https" : "")
         + (kafkaVersion.equals(AppInfoParser.getVersion()) ? "" : " --kafka-version " + kafkaVersion);
   }
 

@@ -28,8 +28,8 @@ final class LatencyProxy implements AutoCloseable {
     return new InetSocketAddress(InetAddress.getLoopbackAddress(), port);
   }
 
-  String url() {
-    return "http://127.0.0.1:" + listener.socket().getLocalPort();
+  int port() {
+    return listener.socket().getLocalPort();
   }
 
   void setLatencyMs(long milliseconds) {

@@ -76,7 +76,8 @@ public final class TieredStorage {
 
   private static Table withCluster(Lab lab, Table table, Measurements measurements) throws Exception {
     lab.stopClusters();
-    try (ObjectServer server = new ObjectServer(lab.newDirectory("bucket"), lab.options().basePort() + PORT_OFFSET)) {
+    try (ObjectServer server = new ObjectServer(lab.newDirectory("bucket"), lab.options().basePort() + PORT_OFFSET,
+        lab.options().bucketHttps())) {
       Map<String, String> settings = new HashMap<>(server.settings());
       // The cache is smaller than the history, so each pass is cold. Uploads start as soon as they are due.
       settings.put("remote.storage.cache.bytes", Integer.toString(CACHE_MIB * MIB));
