@@ -3,15 +3,19 @@ package io.ottla.broker.remote.s3;
 import java.io.FilterInputStream;
 import java.io.IOException;
 import java.io.InputStream;
+import java.util.concurrent.locks.LockSupport;
 
 /**
- * A request body that yields the CPU between slices. A virtual thread encrypts it (see {@link AbortableUploads}), and
- * would otherwise keep its carrier from client requests and heartbeats for as long as the socket accepts bytes.
+ * A request body with a duty cycle. A virtual thread encrypts it (see {@link AbortableUploads}), and would otherwise
+ * keep its carrier from client requests and heartbeats for as long as the socket accepts bytes.
+ *
+ * <p>{@link Thread#yield} is not enough, because the carriers then only alternate between the uploads. All bodies
+ * therefore pause during the same part of each period, so that no upload is runnable.
  */
 final class YieldingBody extends FilterInputStream {
-  private static final int SLICE_BYTES = 64 * 1024;
-
-  private int sliceLeft = SLICE_BYTES;
+  private static final int SLICE_BYTES = 16 * 1024;
+  private static final long PERIOD_NANOS = 20_000_000;
+  private static final long PAUSE_NANOS = 4_000_000;
 
   YieldingBody(InputStream in) {
     super(in);
@@ -19,14 +23,10 @@ final class YieldingBody extends FilterInputStream {
 
   @Override
   public int read(byte[] target, int offset, int length) throws IOException {
-    if (sliceLeft == 0) {
-      sliceLeft = SLICE_BYTES;
-      if (Thread.currentThread().isVirtual()) {
-        Thread.yield();
-      }
+    long pauseNanos = PAUSE_NANOS - Math.floorMod(System.nanoTime(), PERIOD_NANOS);
+    if (pauseNanos > 0 && Thread.currentThread().isVirtual()) {
+      LockSupport.parkNanos(pauseNanos);
     }
-    int count = in.read(target, offset, Math.min(length, sliceLeft));
-    sliceLeft -= Math.max(0, count);
-    return count;
+    return in.read(target, offset, Math.min(length, SLICE_BYTES));
   }
 }

@@ -14,7 +14,7 @@ import org.junit.jupiter.api.Timeout;
 @Timeout(60)
 class YieldingBodyTest {
   @Test
-  void moreUploadsThanCarriersAllMakeProgressWithoutBlocking() throws InterruptedException {
+  void requestsRunBesideMoreUploadsThanCarriers() throws InterruptedException {
     int uploads = 4 * Runtime.getRuntime().availableProcessors();
     CountDownLatch started = new CountDownLatch(uploads);
     byte[] part = new byte[1 << 20];
@@ -30,6 +30,12 @@ class YieldingBodyTest {
       }
 
       assertThat(started.await(30, TimeUnit.SECONDS)).isTrue();
+      // Each platform thread may submit to another queue of the scheduler.
+      for (int i = 0; i < 20; i++) {
+        CountDownLatch served = new CountDownLatch(1);
+        Thread.ofPlatform().start(() -> Thread.startVirtualThread(served::countDown));
+        assertThat(served.await(30, TimeUnit.SECONDS)).isTrue();
+      }
     }
   }
 }
