@@ -60,6 +60,16 @@ class StorageCommandTest {
   }
 
   @Test
+  void aRejectedAdoptionCanBeForced() {
+    SERVER.stubFor(post(urlEqualTo(STORAGE + "/sources/live/adopt"))
+        .willReturn(jsonResponse("{\"error_code\":40901,\"message\":\"That cluster may still run.\"}", 409)));
+    SERVER.stubFor(post(urlEqualTo(STORAGE + "/sources/live/adopt?force=true")).willReturn(noContent()));
+
+    assertThat(run("adopt live").exitCode()).isEqualTo(ExitCode.CONFLICT);
+    assertThat(run("adopt live --force").exitCode()).isEqualTo(ExitCode.OK);
+  }
+
+  @Test
   void anAdoptionNamesItsSource() {
     SERVER.stubFor(post(urlPathEqualTo(STORAGE + "/sources/lost/adopt")).willReturn(noContent()));
     assertThat(run("adopt lost").out()).contains("adopted the objects of cluster lost");

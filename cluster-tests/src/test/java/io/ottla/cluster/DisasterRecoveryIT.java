@@ -3,6 +3,7 @@ package io.ottla.cluster;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import io.ottla.broker.remote.bucket.AdoptionMarker;
 import io.ottla.broker.remote.bucket.Content;
 import io.ottla.broker.remote.s3.S3Bucket;
 import io.ottla.cli.client.ClusterClient;
@@ -191,6 +192,10 @@ class DisasterRecoveryIT {
     assertThat(drill.ottla("restore", url())).contains("restored 0 topics");
     assertThat(drill.committed()).containsEntry("orders", 4L).containsEntry("scratch", 0L);
     repeatAfterDeletions(drill);
+    source.commit("scratch", 5);
+    source.follow("Upload everything");
+    InProcessCli adoption = drill.run("storage", "adopt", sourceId);
+    assertThat(adoption.exitCode()).as(adoption.err()).isEqualTo(ExitCode.CONFLICT);
 
     drill.ottla("topics", "delete-records", "orders", "--partition", "0:9", "--yes");
     drill.ottla("topics", "delete", "prices", "--yes");
@@ -273,6 +278,9 @@ class DisasterRecoveryIT {
 
   private void adopt(Site site) throws IOException {
     site.follow("Adopt the objects");
+    try (S3Bucket bucket = SeaweedFs.shared().open(prefix)) {
+      assertThat(AdoptionMarker.adopterOf(bucket, sourceId)).isEqualTo(site.api.clusterId());
+    }
     List<String> objects = sourceObjects();
     site.ottla("topics", "delete", APP + "-input", "--yes");
     Waiting.until("the deleted topic's source objects are deleted", LIMIT, () -> !sourceObjects().containsAll(objects));

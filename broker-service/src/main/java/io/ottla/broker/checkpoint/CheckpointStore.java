@@ -1,6 +1,7 @@
 package io.ottla.broker.checkpoint;
 
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.ottla.broker.remote.bucket.AdoptionMarker;
 import io.ottla.broker.remote.bucket.Bucket;
 import io.ottla.broker.remote.bucket.BucketException;
 import io.ottla.broker.remote.bucket.Content;
@@ -57,9 +58,16 @@ public final class CheckpointStore {
 
   /** Returns a cluster's checkpoints, newest first. */
   List<Name> list(String clusterId) {
+    return list(clusterId, () -> {});
+  }
+
+  private List<Name> list(String clusterId, Runnable ifAdopted) {
     String directory = directory(clusterId);
     List<Name> names = new ArrayList<>();
     for (Bucket.Entry entry : bucket.entries(directory, false)) {
+      if (entry.key().equals(AdoptionMarker.key(clusterId))) {
+        ifAdopted.run();
+      }
       Matcher name = NAME.matcher(entry.key().substring(directory.length()));
       if (name.matches() && name.group(1).compareTo("09") < 0) {
         names.add(new Name(entry.key(), Long.parseLong(name.group(1)), Long.parseLong(name.group(2)), entry.size()));
@@ -69,6 +77,11 @@ public final class CheckpointStore {
       }
     }
     return names.reversed();
+  }
+
+  /** Lists the writer's checkpoints, and throws if its cluster is adopted, so that an idle cluster reports that too. */
+  List<Name> listOwn(String clusterId) {
+    return list(clusterId, () -> AdoptionMarker.requireAbsent(bucket, clusterId));
   }
 
   /**

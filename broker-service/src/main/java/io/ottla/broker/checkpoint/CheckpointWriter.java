@@ -75,7 +75,7 @@ public final class CheckpointWriter {
   /** Returns the metadata index of the newest checkpoint, which any broker may have written, or -1. */
   long newestIndex() throws InterruptedException {
     try (CheckpointMemory memory = new CheckpointMemory(budget)) {
-      Known newest = newest(store.list(view.clusterId()), memory);
+      Known newest = newest(store.listOwn(view.clusterId()), memory);
       return newest == null ? -1 : newest.name().index();
     }
   }
@@ -92,7 +92,7 @@ public final class CheckpointWriter {
     long begunMs = view.recordTimeMs();
     Progress progress = new Progress(source, image, view::image, maxProgressBytes, memory);
     progress.read(awaitTransactions);
-    List<Name> names = store.list(clusterId);
+    List<Name> names = store.listOwn(clusterId);
     Known newest = newest(names, memory);
     boolean complete = progress.isComplete();
     if (!complete) {

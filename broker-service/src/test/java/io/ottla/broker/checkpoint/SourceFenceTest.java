@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatCode;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.ottla.broker.catalog.MetadataLog;
 import io.ottla.broker.remote.bucket.MemoryBucket;
 import io.ottla.broker.remote.format.ObjectKeys;
 import io.ottla.common.metadata.MetadataRecord.RemoteRecord;
@@ -69,6 +70,17 @@ class SourceFenceTest {
     assertRejected("Cluster sibling has already adopted");
     fence.fence("new", "old");
     assertAccepted("old");
+  }
+
+  @Test
+  void anIdleClusterReportsItsAdoptionAndCanStillBeRestored() throws InterruptedException {
+    TestCluster cluster = new TestCluster();
+    CheckpointWriter writer = cluster.writer(1);
+    writer.write(false);
+    new SourceFence(cluster.bucket).fence("new", MetadataLog.CLUSTER);
+
+    assertThatThrownBy(() -> writer.write(false)).hasMessageContaining("Cluster new has adopted");
+    assertThat(cluster.newest().path("cluster_id").asText()).isEqualTo(MetadataLog.CLUSTER);
   }
 
   /** Other versions read these objects, so their keys and contents must not change. */

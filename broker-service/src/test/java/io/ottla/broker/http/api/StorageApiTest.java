@@ -132,8 +132,18 @@ class StorageApiTest {
     post("bob", "/sources/lost/adopt", 403);
     assertThat(syncs).isEmpty();
     assertThat(server.cluster.changes).isEmpty();
-    post("admin", "/sources/lost/adopt", 204);
-    assertThat(server.cluster.changes).containsExactly(new AdoptClusterRequest("lost"));
+  }
+
+  @Test
+  void aBrokerThatCannotFenceTheSourceDoesNotAdoptIt() throws Exception {
+    assertThat(post("admin", "/sources/lost/adopt?force=true", 400).path("message").asText()).contains("has no bucket");
+    assertThat(server.cluster.changes).isEmpty();
+  }
+
+  @Test
+  void onlyTheControllerDecidesOnTheAdoptionOfAClusterThatIsNoSource() throws Exception {
+    post("admin", "/sources/other/adopt", 204);
+    assertThat(server.cluster.changes).containsExactly(new AdoptClusterRequest("other"));
   }
 
   @Test

@@ -48,11 +48,6 @@ public final class FencedBucket implements Bucket {
     bucket.delete(key);
   }
 
-  @Override
-  public void abortUploads(String prefix, long beforeMs) {
-    bucket.abortUploads(prefix, beforeMs);
-  }
-
   private void requireUnfenced(long maxAgeMs) {
     long nowMs = clock.millis();
     if (absentAtMs <= nowMs - maxAgeMs) {
