@@ -68,7 +68,8 @@ public record StorageOverview(MetadataImage image, List<String> problems, List<B
     // The image hides a topic only from lookups by name.
     return positions().flatMap(status -> Optional.ofNullable(status.heldBy()))
         .flatMap(id -> image.topic(id.topicId()).flatMap(topic -> image.topic(topic.name()))
-            .map(topic -> topic.name() + "-" + id.partition())).orElse(null);
+            .map(topic -> topic.name() + "-" + id.partition()))
+        .orElse(null);
   }
 
   private Optional<PositionsStatus> positions() {
