@@ -79,6 +79,7 @@ final class FeatureControl {
     }
     if (level < MetadataLevel.RELEASE_0_4 && wanted >= MetadataLevel.RELEASE_0_4) {
       records.add(clusterSetting(ClusterConfigs.SHARE_RETENTION_HOLD.name(), "true"));
+      records.add(clusterSetting(ClusterConfigs.COUNT_MAP_ENTRIES.name(), "true"));
     }
     return records;
   }

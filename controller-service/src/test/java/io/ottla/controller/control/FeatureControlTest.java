@@ -161,6 +161,15 @@ class FeatureControlTest {
   }
 
   @Test
+  void theProtoFilesOfAnUpgradedClusterKeepCountingMapEntries() {
+    update(4, false, CONTROLLER);
+    assertThat(control.speculative().clusterConfig("schema.registry.count.map.entries")).isEmpty();
+
+    update(5, false, CONTROLLER);
+    assertThat(control.speculative().clusterConfig("schema.registry.count.map.entries")).contains("true");
+  }
+
+  @Test
   void theShareGroupsOfAnUpgradedClusterKeepHoldingRetention() {
     update(4, false, CONTROLLER);
     assertThat(control.speculative().clusterConfig("share.retention.hold.enable")).isEmpty();

@@ -189,6 +189,30 @@ class SchemaEvolutionApiTest {
     assertThat(values()).containsExactly("000000000102", "000000000204");
   }
 
+  @ParameterizedTest
+  @CsvSource({"false, 00, 1", "true, 02, 0"})
+  void anInlineProtoFileEncodesWithItsStoredPaths(String counts, String index, int warnings) throws Exception {
+    String setting = "schema.registry.count.map.entries";
+    cluster.change(List.of(new MetadataRecord.ConfigRecord(ConfigResource.CLUSTER, setting, counts)));
+    String schema = quoted("syntax = 'proto3'; message E { map<string, int32> m = 1; message P { int32 n = 1; } }");
+    String type = "application/vnd.kafka.protobuf.v2+json";
+    List<HttpResponse<String>> registrations = List.of(
+        post(200, V2 + "?value_message=E.P", type, "{'value_schema':" + schema + ",'records':[{'value':{'n':1}}]}"),
+        post(200, "/subjects/orders-value/versions", JSON, "{'schemaType':'PROTOBUF','schema':" + schema + "}"));
+    post(200, BODY, JSON, "{'m':{'a':1}}");
+
+    assertThat(registrations).allSatisfy(one -> assertThat(one.headers().allValues("Warning")).hasSize(warnings)
+        .allMatch(warning -> warning.contains(setting) && warning.contains("without normalize.")));
+    assertThat(values()).containsExactly("00000000010400" + index + "0801", "0000000001000a050a01611001");
+  }
+
+  @Test
+  void anInlineSchemaWithAMisleadingDecimalIsReported() throws Exception {
+    String schema = quoted(contact(",{'name':'tax','type':'bytes','logicalType':'decimal'}"));
+    assertThat(post(200, V2, AVRO, "{'value_schema':" + schema + ",'records':[{'value':{'id':1,'tax':'a'}}]}").headers()
+        .allValues("Warning")).singleElement().asString().contains("Contact.tax is treated as plain bytes");
+  }
+
   @Test
   void aTopicSettingKeepsTheBytesOfKeys() throws Exception {
     avro("orders-key", "'int'");

@@ -53,6 +53,12 @@ public final class ClusterConfigs {
           + "800 bytes.")
       .since(MetadataLevel.RELEASE_0_3);
 
+  public static final ConfigKey COUNT_MAP_ENTRIES = ConfigKey.flag("schema.registry.count.map.entries",
+      "schema.registry.count.map.entries",
+      "Whether the message paths of a .proto file that is registered from now on count the entry types of maps, as "
+          + "generated code does.")
+      .since(MetadataLevel.RELEASE_0_4);
+
   public static final ConfigKey SHARE_RETENTION_HOLD = ConfigKey.flag("share.retention.hold.enable",
       "share.retention.hold.enable",
       "Whether retention and compaction wait for the queues that share consumers create from now on.")
@@ -60,7 +66,7 @@ public final class ClusterConfigs {
 
   /** The dynamic settings that have a built-in default and exist only for the whole cluster. */
   private static final List<ConfigKey> KEYS = Stream.concat(BalanceConfigs.KEYS.stream(), Stream.of(REPLICA_SELECTOR,
-      ThrottleConfigs.RATE, SCHEMA_REGISTRY_MAX_BYTES, SHARE_RETENTION_HOLD,
+      ThrottleConfigs.RATE, SCHEMA_REGISTRY_MAX_BYTES, COUNT_MAP_ENTRIES, SHARE_RETENTION_HOLD,
       ConfigKey.flag(AUTO_CREATE_TOPICS, AUTO_CREATE_TOPICS, "Whether a topic is created on first use.")
           .since(MetadataLevel.KAFKA_PROTOCOL)))
       .toList();

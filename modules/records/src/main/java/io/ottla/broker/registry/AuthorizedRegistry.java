@@ -18,6 +18,7 @@ import io.ottla.common.metadata.registry.SchemaReference;
 import io.ottla.common.metadata.registry.SchemaType;
 import io.ottla.common.metadata.registry.StoredSchema;
 import io.ottla.common.metadata.registry.SubjectVersion;
+import io.ottla.common.metadata.settings.ClusterConfigs;
 import io.ottla.common.registry.SchemaSize;
 import io.ottla.common.security.AclOperation;
 import io.ottla.common.wire.admin.RegisterSchemaRequest;
@@ -25,6 +26,7 @@ import io.ottla.common.wire.admin.RegisterSchemaResponse;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.function.Consumer;
 
 /**
  * Registers, looks up and checks schemas for one request. A registration uses optimistic concurrency control: the
@@ -52,6 +54,11 @@ public final class AuthorizedRegistry {
 
   /** Returns the live version that has the schema, and adds one if there is none. */
   public RegisteredVersion register(String subject, Submission submission) {
+    return register(subject, submission, _ -> {});
+  }
+
+  /** Registers a schema, with a warning if code that is generated from its text has other message paths. */
+  public RegisteredVersion register(String subject, Submission submission, Consumer<String> warnings) {
     if (submission.id() == null) {
       requireAnyVersionReadable(subject);
     } else {
@@ -64,7 +71,7 @@ public final class AuthorizedRegistry {
           submission.id() == null ? imageWithReadableReferences(submission) : imageWithReferences(submission);
       try (Candidate candidate = candidate(image, subject, submission)) {
         Optional<RegisteredVersion> registered =
-            submission.id() == null ? tryRegister(image, subject, submission, candidate)
+            submission.id() == null ? tryRegister(image, subject, submission, candidate, warnings)
                 : Optional.of(importSchema(image, subject, submission, candidate, submission.id()));
         if (registered.isPresent()) {
           return registered.get();
@@ -81,14 +88,16 @@ public final class AuthorizedRegistry {
   }
 
   /** Registers a schema that has no references, and returns it in parsed form. */
-  public SubjectSchema registerText(String subject, SchemaType type, String text) {
-    return schemas.resolve(register(subject, Submission.of(type, text)));
+  public SubjectSchema registerText(String subject, SchemaType type, String text, Consumer<String> warnings) {
+    RegisteredVersion registered = register(subject, Submission.of(type, text), warnings);
+    new RegistrationWarnings(schemas).of(registered).forEach(warnings);
+    return schemas.resolve(registered);
   }
 
   /** Parses a schema that has no references, without registering it. */
   public ParsedSchema parse(SchemaType type, String text) {
     SchemaContent content = Submission.of(type, text).content();
-    try (Candidate candidate = new Candidate(schemas.image(), content, false, PathRule.DECLARED, schemas.permits())) {
+    try (Candidate candidate = new Candidate(schemas.image(), content, false, defaultRule(), schemas.permits())) {
       return candidate.parsed();
     }
   }
@@ -102,7 +111,7 @@ public final class AuthorizedRegistry {
       }
       RegistryImage current = imageWithReadableReferences(submission);
       Purpose purpose = submission.origin() == null ? Purpose.LOOKUP : Purpose.IDENTITY;
-      try (Candidate candidate = candidate(current, subject, submission, submission.pathRule())) {
+      try (Candidate candidate = candidate(current, subject, submission, submission.pathRule(defaultRule()))) {
         return matcher.findLive(current, subject, candidate, purpose)
             .or(() -> includeDeleted ? matcher.findDeleted(current, subject, candidate, purpose) : Optional.empty());
       }
@@ -167,10 +176,15 @@ public final class AuthorizedRegistry {
 
   /** Returns an empty result if the subject has changed while the schema was checked. */
   private Optional<RegisteredVersion> tryRegister(RegistryImage image, String subject, Submission submission,
-      Candidate candidate) {
+      Candidate candidate, Consumer<String> warnings) {
     Optional<RegisteredVersion> known = matcher.findLive(image, subject, candidate, Purpose.REGISTRATION);
     if (known.isPresent()) {
       access.requireReadable(context, subject, List.of(known.get().version()));
+      StoredSchema stored = known.get().schema();
+      // An equal text has equal paths, and need not be parsed.
+      if (!stored.text().equals(candidate.sent().text())) {
+        RegistrationWarnings.ofPaths(candidate.parsed().layout(), matcher.layout(stored)).ifPresent(warnings);
+      }
       return known;
     }
     // A client that may read only a referenced version gets the same error as for another version that exists.
@@ -191,7 +205,10 @@ public final class AuthorizedRegistry {
             + "' at the compatibility level " + config.compatibility() + ". " + String.join(" ", conflicts));
       }
     }
-    return Optional.of(send(new RegisterSchemaRequest(subject, content, revisions, null, submission.version(), null)));
+    RegisteredVersion added =
+        send(new RegisterSchemaRequest(subject, content, revisions, null, submission.version(), null));
+    RegistrationWarnings.ofPaths(candidate.parsed().layout(), candidate.parsed().layout()).ifPresent(warnings);
+    return Optional.of(added);
   }
 
   /** A soft-deleted schema gets its id again, unless a new id would end a disagreement about its message paths. */
@@ -209,6 +226,11 @@ public final class AuthorizedRegistry {
     StoredSchema latest = image.latest(subject).flatMap(version -> image.schema(version.id())).orElse(null);
     return latest == null || content.metadata() != null ? content
         : new SchemaContent(content.type(), content.text(), content.references(), latest.metadata());
+  }
+
+  private PathRule defaultRule() {
+    return Boolean.parseBoolean(cluster.image().clusterSetting(ClusterConfigs.COUNT_MAP_ENTRIES))
+        ? PathRule.AS_DESCRIPTOR : PathRule.DECLARED;
   }
 
   /** A broker of version 0.3 finds a registered schema only in the form that it would have stored itself. */
@@ -271,7 +293,7 @@ public final class AuthorizedRegistry {
   private Candidate candidate(RegistryImage image, String subject, Submission submission) {
     boolean isCopy = submission.id() != null || submission.origin() != null;
     return candidate(image, subject, submission,
-        !isCopy && mayHaveOlderBrokers() ? PathRule.COMPILED : submission.pathRule());
+        !isCopy && mayHaveOlderBrokers() ? PathRule.COMPILED : submission.pathRule(defaultRule()));
   }
 
   private Candidate candidate(RegistryImage image, String subject, Submission submission, PathRule rule) {

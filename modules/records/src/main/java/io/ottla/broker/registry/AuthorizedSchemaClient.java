@@ -22,7 +22,8 @@ final class AuthorizedSchemaClient implements SchemaClient {
   private final RegistryAccess access;
   private final RequestContext context;
   private final Consumer<String> warnings;
-  private int warned;
+  private int schemaWarnings;
+  private int keyWarnings;
 
   AuthorizedSchemaClient(AuthorizedAdmin cluster, RegistryAccess access, RequestContext context,
       Consumer<String> warnings) {
@@ -43,10 +44,19 @@ final class AuthorizedSchemaClient implements SchemaClient {
   }
 
   @Override
+  public void warn(String warning) {
+    if (schemaWarnings < MAX_WARNINGS) {
+      schemaWarnings++;
+      warnings.accept(warning);
+    }
+  }
+
+  @Override
   public void warnOfKeyChange(RegistryImage before, String subject, int version, int schemaId) {
     SubjectVersion previous = before.latest(subject)
         .or(() -> before.scope(subject).versions().descendingMap().values().stream().findFirst()).orElse(null);
-    if (previous == null || previous.version() >= version || previous.id() == schemaId || warned == MAX_WARNINGS) {
+    if (previous == null || previous.version() >= version || previous.id() == schemaId
+        || keyWarnings == MAX_WARNINGS) {
       return;
     }
     MetadataImage image = cluster.image();
@@ -60,7 +70,7 @@ final class AuthorizedSchemaClient implements SchemaClient {
         : "set the topic's " + TopicTyping.KEY_VERSION + "=" + previous.version()
             + (image.level() < MetadataLevel.RELEASE_0_4 ? ", which requires metadata level 5," : ",")
             + " or delete version " + version;
-    warned++;
+    keyWarnings++;
     warnings.accept("Keys that the broker encodes with this subject for " + topic + " now get other bytes, so they can "
         + "go to other partitions, and compaction does not match them with existing keys. To keep their bytes, "
         + remedy + ".");

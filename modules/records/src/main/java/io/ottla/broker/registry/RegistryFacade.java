@@ -28,7 +28,7 @@ public final class RegistryFacade {
   public RegisteredVersion register(RequestContext context, String subject, Submission submission,
       Consumer<String> warnings) {
     RegistryImage before = schemas.image();
-    RegisteredVersion added = forClient(context).register(subject, submission);
+    RegisteredVersion added = forClient(context).register(subject, submission, warnings);
     client(context, warnings).warnOfKeyChange(before, subject, added.version().version(), added.version().id());
     return added;
   }

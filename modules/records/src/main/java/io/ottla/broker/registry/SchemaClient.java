@@ -16,6 +16,10 @@ public interface SchemaClient {
     }
 
     @Override
+    public void warn(String warning) {
+    }
+
+    @Override
     public void warnOfKeyChange(RegistryImage before, String subject, int version, int schemaId) {
     }
   };
@@ -24,6 +28,9 @@ public interface SchemaClient {
 
   /** Throws NOT_AUTHORIZED unless the client may add a version to the subject. */
   void requireWritable(String subject);
+
+  /** Adds a warning about a schema to the response, unless the response already has several. */
+  void warn(String warning);
 
   /**
    * Adds a warning to the response if a version that the client has registered changes the keys of a topic.

@@ -140,9 +140,13 @@ final class SchemaMatcher {
     if (stored.type() == SchemaType.PROTOBUF && sent.equals(parsed.serializedText())) {
       return true;
     }
-    PathLayout layout = candidate.parsed().layout();
-    return (layout.fits(parsed.layout()) || (purpose == Purpose.LOOKUP && layout.mayReprint(parsed.layout())))
-        && key(image, stored, parsed).equals(key);
+    return pathsMatch(parsed.layout(), candidate.parsed().layout(), purpose) && key(image, stored, parsed).equals(key);
+  }
+
+  /** The declared paths find an imported version, and a stored text that Java has printed with its maps first. */
+  private static boolean pathsMatch(PathLayout stored, PathLayout sent, Purpose purpose) {
+    return sent.fits(stored) || (purpose != Purpose.IDENTITY && sent.declaredPaths().equals(stored.paths()))
+        || (purpose == Purpose.LOOKUP && sent.mayReprint(stored));
   }
 
   private static boolean attributesMatch(StoredSchema stored, Candidate candidate, Purpose purpose) {

@@ -36,8 +36,12 @@ public record Submission(SchemaContent content, @Nullable Boolean normalize, @Nu
     return new Submission(new SchemaContent(type, text, List.of(references), null), null, null, null, null, false);
   }
 
-  /** Returns how the sender numbers the messages of a Protobuf text. */
-  PathRule pathRule() {
+  /**
+   * Returns how the sender numbers the messages of a Protobuf text.
+   *
+   * @param byDefault the cluster's rule for a text that is neither copied nor normalized
+   */
+  PathRule pathRule(PathRule byDefault) {
     if (origin != null) {
       return origin == Origin.OTTLA ? PathRule.STORED : PathRule.DECLARED;
     }
@@ -46,6 +50,6 @@ public record Submission(SchemaContent content, @Nullable Boolean normalize, @Nu
       return force ? PathRule.STORED : PathRule.DECLARED;
     }
     // The subject's config is irrelevant, because a serializer knows only its own setting.
-    return Boolean.TRUE.equals(normalize) ? PathRule.DECLARED_WITHOUT_ENTRIES : PathRule.DECLARED;
+    return Boolean.TRUE.equals(normalize) ? PathRule.DECLARED_WITHOUT_ENTRIES : byDefault;
   }
 }

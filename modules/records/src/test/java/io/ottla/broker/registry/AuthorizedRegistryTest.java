@@ -41,7 +41,7 @@ class AuthorizedRegistryTest {
   }
 
   private SubjectSchema register(String subject, String text) {
-    return registry.registerText(subject, SchemaType.AVRO, text);
+    return registry.registerText(subject, SchemaType.AVRO, text, _ -> {});
   }
 
   @Test

@@ -51,8 +51,11 @@ final class LaggingCluster implements BrokerView, AdminGateway {
   }
 
   void raiseLevel(int level) {
-    committed = MetadataDelta.of(committed, committed.index() + 1, 1,
-        List.of(new MetadataRecord.FeatureLevel(MetadataLevel.FEATURE, level))).image();
+    change(new MetadataRecord.FeatureLevel(MetadataLevel.FEATURE, level));
+  }
+
+  void change(MetadataRecord record) {
+    committed = MetadataDelta.of(committed, committed.index() + 1, 1, List.of(record)).image();
     applied = committed;
   }
 

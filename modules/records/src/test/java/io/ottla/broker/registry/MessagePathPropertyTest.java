@@ -54,7 +54,8 @@ class MessagePathPropertyTest {
     SEEDS.forEach(seed -> {
       RandomProtoFile file = new RandomProtoFile(seed);
       for (String text : List.of(javaText(file.source()), javaText(file.withEntries()))) {
-        RegistryFixture registry = seed % 2 == 0 ? new RegistryFixture() : new RegistryFixture().upgrade();
+        RegistryFixture registry =
+            seed % 3 == 0 ? new RegistryFixture() : new RegistryFixture().upgrade().countMapEntries(seed % 3 == 1);
         StoredSchema stored = registry.copy(7, text, Origin.OTHER);
 
         assertAllRead(registry, stored, javaPaths(text, false));
@@ -75,7 +76,7 @@ class MessagePathPropertyTest {
       assertThat(stored.text()).doesNotContain("map_entry");
       assertFetchedFormsAreFound(registry, stored);
 
-      registry.upgrade();
+      registry.upgrade().countMapEntries(seed % 2 == 0);
       for (Producer producer : producers) {
         assertThat(registry.lookUp(producer.request())).isEqualTo(stored.id());
         assertThat(registry.register(producer.request())).isEqualTo(stored);
@@ -84,9 +85,60 @@ class MessagePathPropertyTest {
       assertFetchedFormsAreFound(registry, stored);
       assertRestores(stored, paths);
 
-      registry.admin.delete(SUBJECT, null, false);
+      registry.countMapEntries(false).admin.delete(SUBJECT, null, false);
       assertAllRead(registry, registry.register(producers.getLast().request()), producers.getLast().paths());
     });
+  }
+
+  @Tag("simulation")
+  @Test
+  void generatedCodeCanUseARegisteredFileIfMapEntriesCount() {
+    SEEDS.forEach(seed -> {
+      RandomProtoFile file = new RandomProtoFile(seed);
+      RegistryFixture registry = new RegistryFixture().upgrade().countMapEntries(true);
+      StoredSchema stored = registry.register(protobuf(file.source(), false));
+      assertThat(registry.warnings).isEmpty();
+      assertGeneratedCodeWorks(registry, stored, file);
+      assertRestores(stored, pythonPaths(file.descriptor()));
+
+      String java = javaText(file.withEntries());
+      StoredSchema normalized = registry.register(protobuf(java, true));
+      assertThat(javaPaths(normalized.text(), false)).isEqualTo(javaPaths(java, true));
+      assertBrokerAndPythonRead(registry.parsed(normalized), javaPaths(java, true));
+      assertThat(registry.lookUp(protobuf(file.source(), false))).isEqualTo(stored.id());
+      assertThat(registry.register(protobuf(file.source(), false))).isEqualTo(stored);
+
+      assertGeneratedCodeWorks(registry.countMapEntries(false), stored, file);
+    });
+  }
+
+  @Tag("simulation")
+  @Test
+  void aRegistrationWarnsExactlyIfGeneratedCodeHasOtherPathsAndTheSettingIsARemedy() {
+    SEEDS.forEach(seed -> {
+      RandomProtoFile file = new RandomProtoFile(seed);
+      Map<String, List<Integer>> declared = javaPaths(file.source(), false);
+      RegistryFixture registry = new RegistryFixture().upgrade();
+      for (boolean counts : List.of(false, true)) {
+        StoredSchema stored = registry.countMapEntries(counts).register(protobuf(file.source(), false));
+        assertThat(stored.id()).isEqualTo(1);
+        assertThat(registry.warnings).hasSize(declared.equals(pythonPaths(file.descriptor())) ? 0 : 1);
+        assertAllRead(registry, stored, declared);
+      }
+
+      registry.admin.delete(SUBJECT, null, false);
+      assertGeneratedCodeWorks(registry, registry.register(protobuf(file.source(), false)), file);
+    });
+  }
+
+  private static void assertGeneratedCodeWorks(RegistryFixture registry, StoredSchema stored, RandomProtoFile file)
+      throws IOException {
+    // With auto.register.schemas=false, Python and Java look up their own forms.
+    for (String form : List.of(file.descriptor(), javaText(file.withEntries()))) {
+      assertThat(registry.lookUp(protobuf(form, false))).as(form).isEqualTo(stored.id());
+    }
+    // With use.latest.version, Python writes the paths of its own descriptor.
+    assertAllRead(registry, stored, pythonPaths(file.descriptor()));
   }
 
   private static List<Producer> producers(long seed) throws IOException {
@@ -103,7 +155,7 @@ class MessagePathPropertyTest {
   }
 
   private static void assertRestores(StoredSchema stored, Map<String, List<Integer>> paths) throws IOException {
-    RegistryFixture target = new RegistryFixture().upgrade();
+    RegistryFixture target = new RegistryFixture().upgrade().countMapEntries(stored.text().length() % 2 == 0);
     StoredSchema restored = target.copy(stored.id(), stored.text(), Origin.OTTLA);
     assertThat(restored.text()).isEqualTo(stored.text());
     assertBrokerAndPythonRead(target.parsed(restored), paths);

@@ -61,6 +61,19 @@ class ProtobufRegistrationTest {
     assertThat(added.guid()).isNotEqualTo(old.guid());
   }
 
+  @ParameterizedTest
+  @ValueSource(strings = {"proto2", "proto3"})
+  void theNextVersionOfAnUpgradedSubjectIsCompatibleAndKeepsItsPaths(String syntax) {
+    String text = EVENT.replace("proto3", syntax).replace("int64", "optional int64");
+    registry.register(protobuf(text, false));
+    StoredSchema next = registry.upgrade().countMapEntries(true).register(protobuf(text + "message B {}", false));
+
+    assertThat(next.text()).contains("message LabelsEntry");
+    assertThat(List.of(decode(next, 1), decode(next, 2))).containsExactly(PAID, REFUNDED);
+    assertThatThrownBy(() -> registry.client.register("other", protobuf(text.replace("<string", "<float"), false)))
+        .hasMessageContaining("key");
+  }
+
   @Test
   void aRestoreCannotUseAnIdWithOtherPaths() {
     registry.upgrade().register(protobuf(EVENT, false));

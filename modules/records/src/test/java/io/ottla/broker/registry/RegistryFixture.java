@@ -8,9 +8,13 @@ import io.ottla.broker.registry.format.ParsedSchema;
 import io.ottla.broker.security.RequestContext;
 import io.ottla.common.error.ErrorCode;
 import io.ottla.common.error.OttlaException;
+import io.ottla.common.metadata.ConfigResource;
 import io.ottla.common.metadata.MetadataLevel;
+import io.ottla.common.metadata.MetadataRecord;
 import io.ottla.common.metadata.registry.SchemaType;
 import io.ottla.common.metadata.registry.StoredSchema;
+import java.util.ArrayList;
+import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /** One subject of a registry that starts at the metadata level of version 0.3. */
@@ -22,6 +26,8 @@ final class RegistryFixture {
   private final RegistryFacade facade = cluster.facade(RegisteredSchemas.of(cluster), new SimpleMeterRegistry());
   final AuthorizedRegistry client = facade.forClient(CONTEXT);
   final RegistryAdmin admin = facade.admin(CONTEXT);
+  /** The warnings of the last registration. */
+  final List<String> warnings = new ArrayList<>();
 
   static Submission protobuf(String text, boolean normalize) {
     return new Submission(Submission.of(SchemaType.PROTOBUF, text).content(), normalize, null, null, null, false);
@@ -32,8 +38,15 @@ final class RegistryFixture {
     return this;
   }
 
+  RegistryFixture countMapEntries(boolean value) {
+    cluster.change(new MetadataRecord.ConfigRecord(ConfigResource.CLUSTER, "schema.registry.count.map.entries",
+        Boolean.toString(value)));
+    return this;
+  }
+
   StoredSchema register(Submission submission) {
-    return client.register(SUBJECT, submission).schema();
+    warnings.clear();
+    return client.register(SUBJECT, submission, warnings::add).schema();
   }
 
   /** Sends the request with which the CLI restores or imports a Protobuf schema. */

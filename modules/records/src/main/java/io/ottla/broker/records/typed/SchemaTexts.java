@@ -60,7 +60,7 @@ final class SchemaTexts {
 
   SubjectSchema register(String subject, Text text) {
     RegistryImage before = schemas.image();
-    SubjectSchema added = registry.registerText(subject, text.type(), text.text());
+    SubjectSchema added = registry.registerText(subject, text.type(), text.text(), client::warn);
     client.warnOfKeyChange(before, subject, added.version(), added.schema().id());
     return added;
   }

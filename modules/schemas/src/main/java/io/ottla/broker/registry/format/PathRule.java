@@ -12,6 +12,8 @@ public enum PathRule {
   COMPILED,
   /** Counts as protoc does, and keeps declared entry types. This rule does not change a stored text. */
   STORED,
+  /** Counts as protoc does, and declares the entry types that precede a message, so that Java agrees. */
+  AS_DESCRIPTOR,
   /** Counts declared messages, including entry types. They are printed before the maps, so that protoc agrees. */
   DECLARED,
   /** Like {@link #DECLARED}, but skips entry types, as a Java serializer with {@code normalize.schemas} does. */

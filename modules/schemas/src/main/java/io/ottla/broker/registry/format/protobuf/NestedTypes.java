@@ -26,6 +26,20 @@ final class NestedTypes {
     return type.getOptions().getMapEntry();
   }
 
+  /** Turns the generated entry types into declared ones, at the same positions. */
+  static FileDescriptorProto declareEntries(FileDescriptorProto file) {
+    FileDescriptorProto.Builder result = file.toBuilder();
+    result.getMessageTypeBuilderList().forEach(NestedTypes::declareEntriesIn);
+    return result.build();
+  }
+
+  private static void declareEntriesIn(DescriptorProto.Builder type) {
+    if (type.getOptions().getMapEntry()) {
+      type.getOptionsBuilder().clearMapEntry();
+    }
+    type.getNestedTypeBuilderList().forEach(NestedTypes::declareEntriesIn);
+  }
+
   /** Moves the types of groups and the selected entry types after the other types of their message. */
   static FileDescriptorProto moveLast(FileDescriptorProto file, Predicate<DescriptorProto> entries) {
     return file.toBuilder().clearMessageType()

@@ -28,7 +28,7 @@ public final class ProtobufFormat implements SchemaFormat {
     FileDescriptorProto source = TextParser.parse(canonical, weight);
     PathRule order = isDescriptor ? PathRule.STORED : rule;
     String printed = TextPrinter.print(arrange(source, order), entries);
-    PathLayout layout = layout(source, arrange(source, order), printed);
+    PathLayout layout = layout(source, order, printed);
     if (!printed.equals(canonical)) {
       // The registry stores only the canonical text, so that text must determine the result on every broker.
       weight = new SchemaWeight();
@@ -45,15 +45,18 @@ public final class ProtobufFormat implements SchemaFormat {
   private static FileDescriptorProto arrange(FileDescriptorProto source, PathRule rule) {
     return switch (rule) {
       case COMPILED, STORED -> source;
+      case AS_DESCRIPTOR -> NestedTypes.declareEntries(source);
       case DECLARED -> NestedTypes.moveLast(source, NestedTypes::isGeneratedEntry);
       case DECLARED_WITHOUT_ENTRIES -> NestedTypes.moveLast(source, NestedTypes::isEntry);
     };
   }
 
-  private static PathLayout layout(FileDescriptorProto source, FileDescriptorProto arranged, String printed) {
+  private static PathLayout layout(FileDescriptorProto source, PathRule rule, String printed) {
     String compiled = NestedTypes.displaceMessages(source, NestedTypes::isEntry)
         ? TextPrinter.print(source, Entries.AS_MAPS) : printed;
-    return new PathLayout(NestedTypes.paths(arranged), NestedTypes.paths(source),
+    String paths = NestedTypes.paths(arrange(source, rule));
+    return new PathLayout(paths, NestedTypes.paths(source),
+        rule == PathRule.AS_DESCRIPTOR ? NestedTypes.paths(arrange(source, PathRule.DECLARED)) : paths,
         NestedTypes.displaceMessages(source, NestedTypes::isGeneratedEntry),
         compiled.equals(printed) ? null : compiled);
   }
