@@ -135,7 +135,13 @@ class SchemaEvolutionApiTest {
   void aResponseAndItsReplayReportTheVersionOfEachValue() throws Exception {
     avro("orders-value", contact(FAX));
     avro("orders-value", contact(""));
-    for (int attempt = 0; attempt < 2; attempt++) {
+    for (int attempt = 0; attempt < 4; attempt++) {
+      if (attempt == 2) { // both values fit this version
+        avro("orders-value", contact(FAX.replace("''", "'none'")));
+      } else if (attempt == 3) { // both values fit only the first version
+        retire("orders-value", 3);
+        retire("orders-value", 2);
+      }
       assertThat(post(200, V3, JSON, "{'value':{'data':{'id':1,'fax':'x'}}}{'value':{'data':{'id':1}}}",
           "Idempotency-Key", "k").body()).containsSubsequence("\"schema_version\":1", "\"schema_version\":2");
     }

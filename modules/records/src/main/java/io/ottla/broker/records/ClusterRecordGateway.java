@@ -214,6 +214,8 @@ public final class ClusterRecordGateway implements RecordGateway {
 
   /** The topic of one produce request whose records are validated. */
   private final class TopicLog implements TypedProduce.Log {
+    private static final int PAGE_BYTES = 256 * 1024;
+
     private final MetadataImage image;
     private final TopicImage topic;
     private final HeldMemory memory;
@@ -241,16 +243,16 @@ public final class ClusterRecordGateway implements RecordGateway {
     }
 
     @Override
-    public @Nullable Record read(int partition, long offset) {
+    public List<Record> read(int partition, long offset, int maxRecords) {
       long before = memory.bytes();
       try {
         // The broker reads in its own name, because the producer may lack the permission.
         return forCallers(List.of())
-            .read(new ReadCommand(topic.name(), partition, new OffsetSpec.At(offset), 1, 0, 1, 0, topic.id())
-                .with(Isolation.READ_UNCOMMITTED), memory)
-            .records().stream().filter(record -> record.offset() == offset).findFirst().orElse(null);
+            .read(new ReadCommand(topic.name(), partition, new OffsetSpec.At(offset), maxRecords == 1 ? 1 : PAGE_BYTES,
+                0, maxRecords, 0, topic.id()).with(Isolation.READ_UNCOMMITTED), memory)
+            .records();
       } catch (OttlaException e) {
-        return null;
+        return List.of();
       } finally {
         memory.tryHold(before);
       }

@@ -1,24 +1,14 @@
 package io.ottla.broker.records.produce;
 
-import io.ottla.broker.records.typed.Encoding;
-import io.ottla.broker.records.typed.SchemaSelector;
-import io.ottla.broker.records.typed.SelectedSchema;
 import io.ottla.broker.registry.RegisteredSchemas;
-import io.ottla.broker.registry.format.WireFormat;
 import io.ottla.common.memory.HeldMemory;
 import io.ottla.common.metadata.KeyFence;
 import io.ottla.common.metadata.MetadataImage;
 import io.ottla.common.metadata.TopicImage;
-import io.ottla.common.metadata.registry.RegistryImage;
-import io.ottla.common.metadata.registry.SubjectVersion;
 import io.ottla.common.metadata.settings.RecordPart;
 import io.ottla.common.record.Record;
-import java.nio.ByteBuffer;
 import java.util.BitSet;
-import java.util.HashMap;
 import java.util.List;
-import java.util.Map;
-import java.util.Optional;
 import java.util.function.IntUnaryOperator;
 import org.jspecify.annotations.Nullable;
 
@@ -31,19 +21,12 @@ import org.jspecify.annotations.Nullable;
  * its way.
  */
 public final class TypedProduce {
-  /** The most records that a replay reads for each part, to report the schemas of the original. */
-  private static final int MAX_READS = 8;
-
   private final RegisteredSchemas schemas;
   private final TopicImage topic;
   private final ProduceCommand command;
   private final Log log;
   private final HeldMemory memory;
-  private final ProducerRecords records;
   private final RecordEncoder encoder;
-
-  /** Values with the same encoding can fit different versions. */
-  private record Selection(Encoding encoding, @Nullable SelectedSchema schema) {}
 
   /** The request's access to its topic. */
   public interface Log {
@@ -55,9 +38,8 @@ public final class TypedProduce {
     /** Writes the records of a command, which are those of {@code encoded}. */
     List<RecordResult> write(ProduceCommand stored, EncodedRecords encoded, @Nullable KeyFence fence);
 
-    /** Returns null if the record has been removed or cannot be read now. */
-    @Nullable
-    Record read(int partition, long offset);
+    /** Returns the next records from an offset, or none if they have been removed or cannot be read now. */
+    List<Record> read(int partition, long offset, int maxRecords);
   }
 
   public TypedProduce(RegisteredSchemas schemas, TopicImage topic, ProduceCommand command, Log log, HeldMemory memory) {
@@ -66,8 +48,8 @@ public final class TypedProduce {
     this.command = command;
     this.log = log;
     this.memory = memory;
-    this.records = ProducerRecords.of(command.records());
-    this.encoder = new RecordEncoder(schemas, records, command.encodings(), _ -> topic, memory);
+    this.encoder =
+        new RecordEncoder(schemas, ProducerRecords.of(command.records()), command.encodings(), _ -> topic, memory);
   }
 
   /** @param image the image that contains the topic */
@@ -117,43 +99,9 @@ public final class TypedProduce {
     GuardReceipt receipt = results.receipt();
     if (receipt != null && receipt.replayed()) {
       for (RecordPart part : RecordPart.values()) {
-        reportOriginalSchemas(results, encoded, part);
+        new OriginalSchemas(schemas, topic, command, log, part).report(results, encoded);
       }
     }
     return results.with(encoded);
-  }
-
-  /** Replaces each latest version with the schema of the original records, of which it reads one for each selection. */
-  private void reportOriginalSchemas(RecordResults results, EncodedRecords encoded, RecordPart part) {
-    Map<Selection, Optional<SelectedSchema>> originals = new HashMap<>();
-    for (int i = 0; i < records.size(); i++) {
-      Encoding encoding = command.encodings().of(i, part);
-      if (!encoding.isLatest() || (encoding.choice() == null && !topic.typing().rule(part).isTyped())) {
-        continue;
-      }
-      ByteBuffer data = records.part(i, part);
-      // The retry of a session's request may have more records than the original.
-      boolean converted = data != null && encoding.converts(part, data, records.headers(i)) && i < results.size()
-          && results.isWritten(i);
-      Selection selection = new Selection(encoding, encoded.schema(i, part));
-      if (converted && !originals.containsKey(selection) && originals.size() < MAX_READS) {
-        originals.put(selection, Optional.ofNullable(log.read(results.partition(i), results.offset(i)))
-            .flatMap(record -> Optional.ofNullable(part == RecordPart.KEY ? record.key() : record.value()))
-            .flatMap(stored -> schemaOf(ByteBuffer.wrap(stored), SchemaSelector.subject(topic, part, encoding))));
-      }
-      encoded.report(i, part, converted ? originals.getOrDefault(selection, Optional.empty()).orElse(null) : null);
-    }
-  }
-
-  private Optional<SelectedSchema> schemaOf(ByteBuffer stored, @Nullable String subject) {
-    if (!WireFormat.isFramed(stored, List.of(), false)) {
-      return Optional.empty();
-    }
-    int id = WireFormat.read(stored, List.of(), false).id();
-    RegistryImage registry = schemas.image();
-    Integer version = registry.versionsOf(id).stream().filter(one -> one.subject().equals(subject))
-        .map(SubjectVersion::version).max(Integer::compare).orElse(null);
-    return registry.schema(id)
-        .map(schema -> new SelectedSchema(id, schema.type(), List.of(), version == null ? null : subject, version));
   }
 }
