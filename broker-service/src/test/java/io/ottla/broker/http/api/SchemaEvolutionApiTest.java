@@ -132,6 +132,17 @@ class SchemaEvolutionApiTest {
   }
 
   @Test
+  void anInvalidAmountIsNotBase64ForAnEarlierVersion() throws Exception {
+    avro("orders-value", contact(",{'name':'net','type':'bytes'}"));
+    avro("orders-value",
+        contact(",{'name':'net','type':{'type':'bytes','logicalType':'decimal','precision':4,'scale':2}}"));
+    assertThat(post(422, BODY, JSON, "{'id':1,'net':'1250'}").body()).contains("more than 4 digits");
+    post(200, BODY, JSON, "[{'id':1,'net':'12.50'},{'id':'1','net':'BOI='}]");
+    post(200, BODY + "?value_schema_id=1", JSON, "{'id':1,'net':'1250'}");
+    assertThat(values()).containsExactly("0000000002020404e2", "0000000001020404e2", "00000000010206d76e74");
+  }
+
+  @Test
   void aResponseAndItsReplayReportTheVersionOfEachValue() throws Exception {
     avro("orders-value", contact(FAX));
     avro("orders-value", contact(""));

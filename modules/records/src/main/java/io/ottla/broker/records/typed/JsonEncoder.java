@@ -46,10 +46,14 @@ public final class JsonEncoder {
    * @throws OttlaException REQUEST_TOO_LARGE or BUSY
    */
   public byte[] encode(SelectedSchema selected, Encoding.Input input, ByteBuffer data) {
+    return encode(selected, input, data, JsonMapping.PLAIN);
+  }
+
+  private byte[] encode(SelectedSchema selected, Encoding.Input input, ByteBuffer data, JsonMapping plain) {
     if (input == Encoding.Input.TEXT) {
-      writeText(selected, data);
+      writeText(selected, data, plain);
     } else {
-      write(selected, data, input == Encoding.Input.PROXY_JSON ? JsonMapping.PROXY : JsonMapping.PLAIN);
+      write(selected, data, input == Encoding.Input.PROXY_JSON ? JsonMapping.PROXY : plain);
     }
     hold(ARRAY_BYTES + (long) out.size());
     return out.toByteArray();
@@ -65,7 +69,7 @@ public final class JsonEncoder {
     budget.startValue(data.remaining());
     budget.spend(data.remaining() / BYTES_PER_STEP + STEPS_PER_ATTEMPT);
     try {
-      return encode(selected, input, data);
+      return encode(selected, input, data, JsonMapping.FALLBACK);
     } catch (InvalidPayloadException e) {
       if (e.isLimit()) {
         throw e;
@@ -83,20 +87,20 @@ public final class JsonEncoder {
     memory.add(bytes);
   }
 
-  private void writeText(SelectedSchema selected, ByteBuffer text) {
+  private void writeText(SelectedSchema selected, ByteBuffer text, JsonMapping plain) {
     long quoting = (long) QUOTING_FACTOR * text.remaining();
     hold(quoting);
     try {
-      write(selected, quoted(text), JsonMapping.STRICT);
+      write(selected, quoted(text), plain == JsonMapping.PLAIN ? JsonMapping.STRICT : plain);
     } catch (InvalidPayloadException asString) {
       try {
-        write(selected, text, JsonMapping.PLAIN);
+        write(selected, text, plain);
       } catch (InvalidPayloadException asJson) {
         if (!asJson.jsonPointer().isEmpty()) {
           throw asJson;
         }
         // This comes last so that a key such as 1234 keeps its bytes in a union of int, string and bytes.
-        write(selected, quoted(text), JsonMapping.PLAIN);
+        write(selected, quoted(text), plain);
       }
     } finally {
       memory.add(-quoting);

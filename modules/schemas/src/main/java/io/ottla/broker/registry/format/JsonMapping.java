@@ -9,6 +9,11 @@ public enum JsonMapping {
    * or null, times are ISO-8601, and a bare value fits only one branch. Such input has the same payload in both.
    */
   STRICT,
+  /**
+   * Like {@link #PLAIN}, for a value that a newer version has rejected. Avro's bytes do not accept base64 that looks
+   * like a number, because it may be an invalid amount for a decimal of that version.
+   */
+  FALLBACK,
   /** The mapping of the REST Proxy's formats: Avro's JSON encoding, or Protobuf's lowerCamelCase names. */
   PROXY
 }

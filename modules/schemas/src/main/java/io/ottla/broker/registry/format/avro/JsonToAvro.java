@@ -52,9 +52,9 @@ final class JsonToAvro {
   JsonToAvro(JsonTape json, JsonMapping mapping, OutputStream output, PayloadBudget budget) {
     this.json = json;
     this.plain = mapping != JsonMapping.PROXY;
-    this.lenient = mapping == JsonMapping.PLAIN;
+    this.lenient = plain && mapping != JsonMapping.STRICT;
     this.budget = budget;
-    this.scalars = new ScalarEncoder(json, plain, budget);
+    this.scalars = new ScalarEncoder(json, mapping, budget);
     this.out = EncoderFactory.get().directBinaryEncoder(output, null);
   }
 

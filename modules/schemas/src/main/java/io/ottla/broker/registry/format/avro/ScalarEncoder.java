@@ -2,6 +2,7 @@ package io.ottla.broker.registry.format.avro;
 
 import com.fasterxml.jackson.core.io.NumberInput;
 import io.ottla.broker.registry.format.InvalidPayloadException;
+import io.ottla.broker.registry.format.JsonMapping;
 import io.ottla.broker.registry.format.PayloadBudget;
 import io.ottla.broker.registry.format.SchemaText;
 import io.ottla.broker.registry.format.TimestampText;
@@ -23,11 +24,13 @@ final class ScalarEncoder {
 
   private final JsonTape json;
   private final boolean plain;
+  private final boolean fallback;
   private final PayloadBudget budget;
 
-  ScalarEncoder(JsonTape json, boolean plain, PayloadBudget budget) {
+  ScalarEncoder(JsonTape json, JsonMapping mapping, PayloadBudget budget) {
     this.json = json;
-    this.plain = plain;
+    this.plain = mapping != JsonMapping.PROXY;
+    this.fallback = mapping == JsonMapping.FALLBACK;
     this.budget = budget;
   }
 
@@ -81,7 +84,8 @@ final class ScalarEncoder {
 
   /** Rejects a number for a decimal that is treated as bytes, because digits are also valid base64. */
   void rejectNumberAsBase64(AvroType type, int token) {
-    if (plain && type.ignoredDecimal && json.kind(token) == JsonTape.STRING
+    boolean mayBeAmount = type.ignoredDecimal || (fallback && type.isBinary() && type.decimal == null);
+    if (plain && mayBeAmount && json.kind(token) == JsonTape.STRING
         && Decimal.looksLikeNumber(json.text(token))) {
       throw invalid(JsonText.excerpt(json.text(token)) + " would be read as base64, because the schema's decimal is "
           + "treated as plain bytes; correct its logicalType, precision and scale, or send the record in binary");

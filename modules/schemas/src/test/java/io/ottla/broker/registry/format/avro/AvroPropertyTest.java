@@ -14,6 +14,7 @@ import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.util.Arrays;
+import java.util.EnumSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Random;
@@ -47,7 +48,8 @@ class AvroPropertyTest {
     for (int i = 0; i < VALUES; i++) {
       byte[] payload = write(library, RandomSchemas.value(library, random));
       Avro.validate(schema, payload);
-      for (JsonMapping mapping : JsonMapping.values()) {
+      // FALLBACK is only for input, and rejects some base64 on purpose.
+      for (JsonMapping mapping : EnumSet.complementOf(EnumSet.of(JsonMapping.FALLBACK))) {
         String json = Avro.decode(schema, mapping, payload);
         assertThat(SchemaPrecheck.JSON.readTree(json)).isNotNull();
         assertThat(Avro.encode(schema, mapping, json)).as("%s as %s", json, text).isEqualTo(payload);
