@@ -96,9 +96,21 @@ class BucketRestorePositionsTest {
   }
 
   @Test
+  void inputThatCannotBeRepeatedMakesTheRestoreIncomplete() {
+    logStartsAt(18);
+    Stream.of("s3://logs --dry-run", "s3://logs").forEach(
+        arguments -> assertThat(restore(arguments, ExitCode.PARTLY_DONE)).contains(
+            "warning: group g in t-0 cannot repeat the offsets 5 to 14",
+            "warning: queue q in t-0 cannot repeat the offsets 5 to 14"));
+    assertThat(restore("s3://logs --newest-positions", ExitCode.OK)).doesNotContain("cannot repeat");
+    logStartsAt(5);
+    assertThat(restore("s3://logs", ExitCode.OK)).doesNotContain("cannot repeat");
+  }
+
+  @Test
   void aGroupIsNotRewoundBelowTheLogStart() {
     logStartsAt(8);
-    assertThat(restore("s3://logs", ExitCode.OK)).contains("cannot repeat the offsets 5 to 7");
+    assertThat(restore("s3://logs", ExitCode.PARTLY_DONE)).contains("group g in t-0 cannot repeat the offsets 5 to 7");
     assertThat(sentTo(OFFSETS)).contains("\"offset\":8,");
   }
 }

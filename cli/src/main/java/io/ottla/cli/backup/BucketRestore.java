@@ -66,7 +66,7 @@ final class BucketRestore implements QueueTopics {
     state.previewUsers(checkpoint, options);
     Map<String, BucketTopic> unfinished = unfinished();
     unfinished.values().forEach(topic -> console.print("would restore " + topic.summary(console)));
-    new StoredGroups(checkpoint.path("groups")).reportLowered(unfinished, console::printErr);
+    new StoredGroups(checkpoint.path("groups")).reportLowered(unfinished, console::printErr, this::warn);
     queues().forEach(this::reportLowered);
     console.print("would restore " + console.count(unfinished.size(), "topic")
         + ", " + StoredQueue.count(console, queues())
@@ -179,7 +179,7 @@ final class BucketRestore implements QueueTopics {
       reportMissingRecords(unfinished);
       StoredGroups groups = new StoredGroups(checkpoint.path("groups"));
       groups.omitExisting(client, unfinished.keySet(), console::printErr);
-      groups.reportLowered(unfinished, console::printErr);
+      groups.reportLowered(unfinished, console::printErr, this::warn);
       groups.restore(client, unfinished, "and run the restore again");
       List<StoredQueue> queues = queues();
       downloads.await(copies(unfinished.values()));
@@ -232,6 +232,7 @@ final class BucketRestore implements QueueTopics {
   }
 
   private void reportMissingRecords(Map<String, BucketTopic> restored) {
+    CoveredPositions.reportDeletedJobs(checkpoint, restored, this::warn);
     List<String> empty = new ArrayList<>();
     for (BucketTopic topic : restored.values()) {
       topic.losses().forEach(this::warn);

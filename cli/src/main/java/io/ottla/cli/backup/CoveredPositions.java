@@ -2,6 +2,7 @@ package io.ottla.cli.backup;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.ottla.cli.client.QueueAddress;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.format.DateTimeParseException;
@@ -17,6 +18,7 @@ import java.util.function.Consumer;
 final class CoveredPositions {
   static final String GROUPS = "covered_groups";
   static final String QUEUES = "covered_queues";
+  private static final String NEWEST_POSITIONS = "newest_positions";
 
   private CoveredPositions() {
   }
@@ -46,8 +48,32 @@ final class CoveredPositions {
     covered.forEach(one -> byKey.put(one.path(key).asText(), one));
     for (JsonNode entry : entries) {
       if (byKey.get(entry.path(key).asText()) instanceof ObjectNode earlier) {
+        if (entry.has("positions")) {
+          earlier.set(NEWEST_POSITIONS, entry.get("positions"));
+        }
         ((ObjectNode) entry).remove(fields).setAll(earlier);
       }
+    }
+  }
+
+  /** Reports each queue and subscription that {@link #select} has rewound to below the start of a restored log. */
+  static void reportDeletedJobs(JsonNode checkpoint, Map<String, BucketTopic> restored, Consumer<String> losses) {
+    StoredQueue.KINDS.forEach(kind -> checkpoint.path(kind.plural()).forEach(queue -> {
+      BucketTopic topic = restored.get(queue.path("topic").asText());
+      String title = kind.label() + " " + QueueAddress.printable(queue.path("name").asText());
+      JsonNode newest = queue.path(NEWEST_POSITIONS);
+      for (int partition = 0; topic != null && partition < newest.size(); partition++) {
+        reportDeleted(title + " in " + topic.name() + "-" + partition, queue.path("positions").path(partition).asLong(),
+            Math.min(newest.path(partition).asLong(), topic.start(partition)), losses);
+      }
+    }));
+  }
+
+  /** Reports a range of input that a reader should repeat but the bucket lacks, unless the range is empty. */
+  static void reportDeleted(String reader, long from, long end, Consumer<String> losses) {
+    if (from < end) {
+      losses.accept(reader + " cannot repeat the offsets " + from + " to " + (end - 1)
+          + ", which the source had deleted; their output may be lost");
     }
   }
 

@@ -117,16 +117,13 @@ final class StoredGroups {
     }
   }
 
-  /** Reports each offset that is beyond the end of its restored partition, or cannot be rewound in full. */
-  void reportLowered(Map<String, ? extends RestoredTopic> restored, Consumer<String> notices) {
+  /** Reports each offset that is beyond the end of its restored partition, and as a loss each incomplete rewind. */
+  void reportLowered(Map<String, ? extends RestoredTopic> restored, Consumer<String> notices, Consumer<String> losses) {
     positions.forEach((group, stored) -> stored.forEach(position -> {
       RestoredTopic topic = restored.get(position.partition().topic());
       if (topic != null && position.partition().number() < topic.partitionCount()) {
         topic.reportIfLowered(position.title(group), position.partition().number(), position.offset(), notices);
-        if (position.offsetIn(topic) > position.offset()) {
-          notices.accept("warning: " + position.title(group) + " cannot repeat the offsets " + position.offset()
-              + " to " + (position.offsetIn(topic) - 1) + ", which the source had deleted; their output may be lost");
-        }
+        CoveredPositions.reportDeleted(position.title(group), position.offset(), position.offsetIn(topic), losses);
       }
     }));
   }
