@@ -49,7 +49,7 @@ final class PendingAppend {
       Segment active = segments[segments.length - 1];
       int runEnd = runEnd(active, batches, at);
       if (runEnd == at) {
-        boolean byAge = BatchFormat.maxTimestamp(batches, at) - active.firstTimestamp() > allowedSpan(active);
+        boolean byAge = span(active.firstTimestamp(), BatchFormat.maxTimestamp(batches, at)) > allowedSpan(active);
         roll();
         if (byAge) {
           limiter.rolledByAge();
@@ -75,12 +75,21 @@ final class PendingAppend {
     long first = active.size() == 0 ? BatchFormat.maxTimestamp(batches, from) : active.firstTimestamp();
     long span = limited ? Long.MAX_VALUE : allowedSpan(active);
     int maxBytes = limited ? Math.max(config.segmentBytes(), RollLimiter.LIMITED_SEGMENT_BYTES) : config.segmentBytes();
-    while (runEnd < batches.limit() && BatchFormat.maxTimestamp(batches, runEnd) - first <= span
+    while (runEnd < batches.limit() && span(first, BatchFormat.maxTimestamp(batches, runEnd)) <= span
         && active.hasSpaceFor((long) runEnd - from + BatchFormat.sizeInBytes(batches, runEnd),
             BatchFormat.lastOffset(batches, runEnd), maxBytes)) {
       runEnd += BatchFormat.sizeInBytes(batches, runEnd);
     }
     return runEnd;
+  }
+
+  /**
+   * Returns the time between a segment's first batch and another batch. In a tiered log, an earlier timestamp counts
+   * too. A first batch from the future would otherwise keep the segment active, and so on the disk, until it is full.
+   */
+  private long span(long first, long timestamp) {
+    return timestamp >= 0 && timestamp < first && config.retention().isTiered() ? first - timestamp
+        : timestamp - first;
   }
 
   /**

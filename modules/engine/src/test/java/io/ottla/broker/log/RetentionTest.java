@@ -278,6 +278,16 @@ class RetentionTest {
   }
 
   @Test
+  void aFirstBatchFromTheFutureDoesNotKeepATieredSegmentActive() {
+    log.updateConfig(
+        LogConfigs.rolling(new LogConfig(100_000, 100, CONFIG.limits()), 1_000, 1_000_000).tiered(1_000, -1));
+    append(NOW + 900_000, 1);
+    append(NOW, 3);
+    append(NOW - 1_000, 1);
+    assertThat(files(".log")).containsExactly("00000000000000000000.log", "00000000000000000001.log");
+  }
+
+  @Test
   void aSegmentIsRolledBeforeItSpansTooMuchTime() {
     log.updateConfig(LogConfigs.rolling(new LogConfig(100_000, 100, CONFIG.limits()), 1_000, 1_000_000));
     append(NOW, 3);
