@@ -23,13 +23,36 @@ public final class AdoptionMarker {
     try {
       return new String(bucket.read(key(clusterId), MAX_BYTES), StandardCharsets.UTF_8);
     } catch (BucketException e) {
-      if (e.reason() == BucketException.Reason.MISSING) {
+      if (e.reason() == BucketException.Reason.MISSING
+          || (e.reason() == BucketException.Reason.DENIED && isUnlisted(bucket, clusterId))) {
         return null;
       }
       // A caller must not mistake a corrupt marker for the loss of the object that it is working on.
       throw new BucketException(
           e.reason() == BucketException.Reason.CORRUPT ? BucketException.Reason.UNAVAILABLE : e.reason(),
           e.getMessage(), e);
+    }
+  }
+
+  /**
+   * A server can deny the read of a missing key, for example if the policy limits listings to a prefix. The listing
+   * then decides, provided that the newest checkpoint is readable, because no record may move to an unreadable bucket.
+   */
+  private static boolean isUnlisted(Bucket bucket, String clusterId) {
+    String newest = null;
+    try {
+      for (Bucket.Entry entry : bucket.entries(clusterId + "/checkpoints/", false)) {
+        if (entry.key().equals(key(clusterId))) {
+          return false;
+        }
+        newest = entry.size() > 0 ? entry.key() : newest;
+      }
+      if (newest != null) {
+        bucket.read(newest, 0, 1);
+      }
+      return true;
+    } catch (BucketException e) {
+      return false; // the caller reports the denied read
     }
   }
 

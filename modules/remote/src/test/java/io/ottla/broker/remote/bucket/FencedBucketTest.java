@@ -41,6 +41,26 @@ class FencedBucketTest {
   }
 
   @Test
+  void theListingDecidesIfOnlyTheReadOfTheMarkerIsDenied() {
+    bucket.store("old/checkpoints/1.json", new byte[1]);
+    try (var _ = bucket.fail(BucketException.Reason.DENIED, request -> request.key().endsWith("adopted-by"))) {
+      put();
+      bucket.store(AdoptionMarker.key("old"), new byte[1]);
+      nowMs += FencedBucket.DELETE_CHECK_MS;
+      assertThatThrownBy(() -> fenced.delete(KEY)).isInstanceOf(BucketException.class);
+    }
+    assertThat(bucket.keys()).contains(KEY);
+  }
+
+  @Test
+  void nothingIsUploadedWhileAllReadsAreDenied() {
+    bucket.store("old/checkpoints/1.json", new byte[1]);
+    try (var _ = bucket.fail(BucketException.Reason.DENIED, one -> one.operation() == MemoryBucket.Operation.GET)) {
+      assertThatThrownBy(this::put).isInstanceOf(BucketException.class);
+    }
+  }
+
+  @Test
   void uploadsShareACheck() {
     for (; nowMs < 2 * FencedBucket.PUT_CHECK_MS; nowMs += 100) {
       put();
