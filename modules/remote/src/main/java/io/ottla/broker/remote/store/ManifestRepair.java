@@ -107,7 +107,8 @@ public final class ManifestRepair {
     for (Found one : found) {
       RemoteObject object = one.object();
       if (object.baseOffset() > end) {
-        objects.add(placeholder(end, object.baseOffset(), object.maxTimestamp(), one.epochs().getFirst().epoch()));
+        objects.add(placeholder(/* base= */ end, /* end= */ object.baseOffset(), object.maxTimestamp(),
+            one.epochs().getFirst().epoch()));
       }
       objects.add(object);
       end = object.endOffset();
