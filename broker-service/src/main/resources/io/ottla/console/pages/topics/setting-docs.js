@@ -33,10 +33,20 @@ export const SETTING_DOCS = {
     values: "true or false",
     choices: ["true", "false"],
   },
+  "confluent.key.subject.name.strategy": {
+    description: "Confluent's name, which applies if `key.subject.name.strategy` is `TOPIC_NAME`. Requires metadata level 5.",
+    values: "one of io.confluent.kafka.serializers.subject.TopicNameStrategy, io.confluent.kafka.serializers.subject.RecordNameStrategy, io.confluent.kafka.serializers.subject.TopicRecordNameStrategy",
+    choices: ["io.confluent.kafka.serializers.subject.TopicNameStrategy", "io.confluent.kafka.serializers.subject.RecordNameStrategy", "io.confluent.kafka.serializers.subject.TopicRecordNameStrategy"],
+  },
   "confluent.value.schema.validation": {
     description: "Confluent's name: `true` raises `value.schema.validation` from `none` to `id`. Requires metadata level 4.",
     values: "true or false",
     choices: ["true", "false"],
+  },
+  "confluent.value.subject.name.strategy": {
+    description: "Confluent's name, which applies if `value.subject.name.strategy` is `TOPIC_NAME`. Requires metadata level 5.",
+    values: "one of io.confluent.kafka.serializers.subject.TopicNameStrategy, io.confluent.kafka.serializers.subject.RecordNameStrategy, io.confluent.kafka.serializers.subject.TopicRecordNameStrategy",
+    choices: ["io.confluent.kafka.serializers.subject.TopicNameStrategy", "io.confluent.kafka.serializers.subject.RecordNameStrategy", "io.confluent.kafka.serializers.subject.TopicRecordNameStrategy"],
   },
   "delete.retention.ms": {
     description: "The minimum time for which a compacted topic retains a tombstone (a key without a value), or a transaction marker whose records are gone.",
@@ -87,6 +97,11 @@ export const SETTING_DOCS = {
     description: "With `id`, each key needs the schema id of a live version of its subject. With `full`, it must also decode completely. With either, the broker encodes and decodes JSON. Requires metadata level 4.",
     values: "one of none, id, full",
     choices: ["none", "id", "full"],
+  },
+  "key.schema.version": {
+    description: "The version of their subject with which the broker encodes keys. With a number, a new version does not change their bytes and partitions. Requires metadata level 5.",
+    values: "latest or a version number",
+    choices: ["latest"],
   },
   "key.subject.name.strategy": {
     description: "The subject of a key: `TOPIC-key`, the record's full name, or `TOPIC-` and that name. Requires metadata level 4.",
