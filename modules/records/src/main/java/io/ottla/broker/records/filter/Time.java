@@ -1,6 +1,6 @@
 package io.ottla.broker.records.filter;
 
-import io.ottla.broker.registry.format.TimestampText;
+import io.ottla.formats.TimestampText;
 import java.time.DateTimeException;
 import java.time.Instant;
 import java.time.LocalDate;
@@ -8,8 +8,6 @@ import java.time.LocalDateTime;
 import java.time.LocalTime;
 import java.time.OffsetDateTime;
 import java.time.ZoneOffset;
-import java.util.regex.Matcher;
-import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -19,8 +17,7 @@ import org.jspecify.annotations.Nullable;
  */
 record Time(Kind kind, Instant position) {
   private static final int MAX_LENGTH = 64;
-  private static final Pattern SHAPE = Pattern
-      .compile("(?<date>[+-]?\\d{4,9}-\\d\\d-\\d\\d[Tt])?\\d\\d:\\d\\d[\\d:.]*(?<offset>[Zz]|[+-][\\d:]+)?");
+  private static final int HOUR_DIGITS = 2;
 
   enum Kind {
     TIMESTAMP,
@@ -34,15 +31,15 @@ record Time(Kind kind, Instant position) {
       return null;
     }
     String iso = TimestampText.toIso(text.toString());
-    Matcher shape = SHAPE.matcher(iso);
-    if (!shape.matches()) {
+    int colon = iso.indexOf(':');
+    if (colon < HOUR_DIGITS || !Character.isDigit(iso.charAt(colon - 1))) {
       return null;
     }
     try {
-      if (shape.group("date") == null) {
+      if (colon == HOUR_DIGITS) {
         return new Time(Kind.TIME_OF_DAY, LocalTime.parse(iso).atDate(LocalDate.EPOCH).toInstant(ZoneOffset.UTC));
       }
-      return shape.group("offset") == null
+      return iso.chars().skip(colon).noneMatch(c -> "Zz+-".indexOf(c) >= 0)
           ? new Time(Kind.LOCAL_TIMESTAMP, LocalDateTime.parse(iso).toInstant(ZoneOffset.UTC))
           : new Time(Kind.TIMESTAMP, OffsetDateTime.parse(iso).toInstant());
     } catch (DateTimeException e) {

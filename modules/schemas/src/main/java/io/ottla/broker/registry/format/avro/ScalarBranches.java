@@ -1,7 +1,7 @@
 package io.ottla.broker.registry.format.avro;
 
 import io.ottla.broker.registry.format.InvalidPayloadException;
-import io.ottla.broker.registry.format.TimestampText;
+import io.ottla.formats.TimestampText;
 import org.apache.avro.Schema;
 import org.jspecify.annotations.Nullable;
 

@@ -5,7 +5,7 @@ import io.ottla.broker.registry.format.InvalidPayloadException;
 import io.ottla.broker.registry.format.JsonMapping;
 import io.ottla.broker.registry.format.PayloadBudget;
 import io.ottla.broker.registry.format.SchemaText;
-import io.ottla.broker.registry.format.TimestampText;
+import io.ottla.formats.TimestampText;
 import io.ottla.formats.json.JsonLimits;
 import java.io.IOException;
 import java.math.BigDecimal;

@@ -1,4 +1,4 @@
-package io.ottla.broker.registry.format;
+package io.ottla.formats;
 
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
