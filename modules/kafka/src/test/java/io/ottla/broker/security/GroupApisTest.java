@@ -197,7 +197,7 @@ class GroupApisTest {
     short version = oldest ? api.minVersion() : api.maxVersion();
     AbstractResponse response = api.handler().apply(
         new KafkaCall(context(), version, "\uD83D\uDE00".repeat(1_000), HeldMemory.unlimited(),
-            returning(KafkaSession.class, "")),
+            mock(KafkaSession.class)),
         AbstractRequest.parseRequest(key, version,
             MessageUtil.toByteBufferAccessor(request.apply(version), version)).request)
         .join();

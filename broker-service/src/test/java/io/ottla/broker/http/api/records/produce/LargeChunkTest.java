@@ -10,6 +10,10 @@ import io.ottla.broker.heap.HeapPlan;
 import io.ottla.broker.http.api.StartedInterceptor;
 import io.ottla.broker.registry.RegistryFacade;
 import io.ottla.broker.runtime.SingleBroker;
+import io.ottla.broker.security.Authentication;
+import io.ottla.broker.security.ClientTransport;
+import io.ottla.broker.security.RequestContext;
+import io.ottla.broker.security.RequestUsage;
 import io.ottla.common.config.NodeConfig;
 import io.ottla.common.config.NodeSettings;
 import io.ottla.common.error.ErrorCode;
@@ -19,6 +23,7 @@ import io.ottla.common.memory.MemoryBudget;
 import io.ottla.common.memory.MemoryUse;
 import io.ottla.common.metadata.MetadataRecord;
 import io.ottla.common.metadata.PartitionState;
+import io.ottla.common.security.Caller;
 import java.io.ByteArrayOutputStream;
 import java.io.OutputStream;
 import java.nio.file.Path;
@@ -67,6 +72,9 @@ class LargeChunkTest {
     FixedView view = new FixedView(1, 1, broker.image());
     try (HeldMemory memory = budget.open(MemoryUse.PRODUCE)) {
       request.setAttribute("io.ottla.memory", memory);
+      request.setAttribute("io.ottla.context",
+          new RequestContext(new Authentication(Caller.anonymous("127.0.0.1"), true, () -> true), "CLIENT",
+              mock(ClientTransport.class), mock(RequestUsage.class)));
       request.setContent(body);
       new BodyProduceController(view, new StartedInterceptor(view, (_, _) -> {}), mock(RegistryFacade.class), DEFAULTS)
           .produce(broker.gateway(), SingleBroker.TOPIC, request, response);
