@@ -76,7 +76,7 @@ export const SETTING_DOCS = {
   "follower.replication.throttled.replicas": {
     description: "The replicas that Kafka throttles at the follower. follower.replication.throttled.replicas has no effect here: brokers throttle every replica that is being added or rebuilt.",
     values: "`*`, or pairs of `partition:broker` separated by commas, in at most 32767 characters",
-    choices: [""],
+    choices: [],
   },
   "idempotency.max.keys": {
     description: "The maximum number of idempotency keys that a partition stores. Beyond it, the partition evicts the oldest key of the user with the most keys. The default does not apply to keys within `idempotency.min.window.ms`. Requires metadata level 3.",
@@ -101,7 +101,7 @@ export const SETTING_DOCS = {
   "key.schema.version": {
     description: "The version of their subject with which the broker encodes keys. With a number, a new version does not change their bytes and partitions. Requires metadata level 5.",
     values: "latest or a version number",
-    choices: ["latest"],
+    choices: [],
   },
   "key.subject.name.strategy": {
     description: "The subject of a key: `TOPIC-key`, the record's full name, or `TOPIC-` and that name. Requires metadata level 4.",
@@ -111,7 +111,7 @@ export const SETTING_DOCS = {
   "leader.replication.throttled.replicas": {
     description: "The replicas that Kafka throttles at the leader. leader.replication.throttled.replicas has no effect here: brokers throttle every replica that is being added or rebuilt.",
     values: "`*`, or pairs of `partition:broker` separated by commas, in at most 32767 characters",
-    choices: [""],
+    choices: [],
   },
   "local.retention.bytes": {
     description: "The size limit of a tiered partition on the local disk. Only uploaded segments are deleted.",
@@ -146,7 +146,7 @@ export const SETTING_DOCS = {
   "message.format.version": {
     description: "The record format that Kafka 3 writes. message.format.version has no effect here: records always have format version 2.",
     values: "a Kafka version such as 3.0-IV1",
-    choices: ["3.0-IV1"],
+    choices: [],
   },
   "message.timestamp.after.max.ms": {
     description: "The maximum time by which a record's timestamp may be ahead of the broker's clock.",

@@ -41,9 +41,9 @@ class SettingDocsTest {
         + ",\n  },\n";
   }
 
-  /** Returns the values of a setting that is not a number. They are the valid words in its list of expected values. */
+  /** Returns the values of a setting that lists all of them. The console offers no other value for such a setting. */
   private static List<String> choices(ConfigKey key) {
-    if (!List.of(ConfigKey.Type.BOOLEAN, ConfigKey.Type.STRING, ConfigKey.Type.LIST).contains(key.type())) {
+    if (key.type() != ConfigKey.Type.BOOLEAN && !key.expected().startsWith("one ")) {
       return List.of();
     }
     List<String> words = Stream.concat(Stream.of(""), Stream.of(key.expected().split("[ ,]+", -1)))
