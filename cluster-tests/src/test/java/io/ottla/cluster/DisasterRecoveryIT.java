@@ -122,7 +122,7 @@ class DisasterRecoveryIT {
     target.ottla("restore", url());
     assertThat(List.of(target.end("fees"), target.end("dead"))).containsOnly(0L);
     assertThat(target.committed()).containsEntry("orders", 1L);
-    assertThat(target.receive().findValuesAsText("value")).containsExactly("0");
+    assertThat(target.receive().valueStream().map(job -> job.path("value").asText())).containsExactly("0");
     passed = true;
   }
 
