@@ -53,6 +53,8 @@ class DelayedCommitIT {
       consumer.subscribe(List.of(partition.topic()));
       await().pollInSameThread().atMost(TIMEOUT)
           .until(() -> consumer.poll(Duration.ofMillis(100)).isEmpty() && !consumer.assignment().isEmpty());
+      // This completes the poll's OffsetFetch, whose result the consumer would otherwise return from committed().
+      assertThat(consumer.position(partition)).isZero();
       consumer.commitSync(Map.of(partition, new OffsetAndMetadata(80)));
       OffsetCommitRequest earlier = commit(consumer.groupMetadata(), 78);
 
