@@ -14,6 +14,7 @@ import java.io.IOException;
 import java.util.Collection;
 import java.util.List;
 import java.util.UUID;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -51,6 +52,11 @@ abstract class DecoratedLogDirectory implements LogDirectory {
       action.run();
       return true;
     });
+  }
+
+  @Override
+  public <T> void concurrently(Collection<T> items, int limit, Consumer<T> task) {
+    disk.concurrently(items, limit, task);
   }
 
   @Override

@@ -30,6 +30,7 @@ import java.util.Objects;
 import java.util.SequencedMap;
 import java.util.TreeMap;
 import java.util.UUID;
+import java.util.function.Consumer;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -175,6 +176,11 @@ public final class NioLogDirectory implements LogDirectory {
       throw new ForeignDirectoryException("data directory " + root + " belongs to " + name + " " + stored.get(name)
           + ", not " + expected);
     }
+  }
+
+  @Override
+  public <T> void concurrently(Collection<T> items, int limit, Consumer<T> task) {
+    ConcurrentFiles.each(items, limit, task);
   }
 
   @Override

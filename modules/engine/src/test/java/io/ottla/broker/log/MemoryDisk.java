@@ -20,6 +20,7 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.UUID;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -228,6 +229,11 @@ public final class MemoryDisk implements LogDirectory {
       throw new IOException("force failed");
     }
     forcesToFailure--;
+  }
+
+  @Override
+  public <T> void concurrently(Collection<T> items, int limit, Consumer<T> task) {
+    items.forEach(task);
   }
 
   @Override

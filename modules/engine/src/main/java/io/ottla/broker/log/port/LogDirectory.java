@@ -5,16 +5,31 @@ import java.io.IOException;
 import java.util.Collection;
 import java.util.List;
 import java.util.UUID;
+import java.util.function.Consumer;
 
 /**
  * A broker's log directory, which contains one subdirectory per replica and the checkpoints that all replicas share.
  * Implementations are thread-safe.
  */
 public interface LogDirectory extends CheckpointDirectory, AutoCloseable {
+  /** The number of file operations to run at a time. A network disk serves about this many in the time of one. */
+  int CONCURRENCY = 32;
+
   /** Returns the random id that was assigned to this directory when it was formatted. */
   UUID directoryId();
 
   DiskSpace space() throws IOException;
+
+  /**
+   * Runs a task for each item, at most {@code limit} at a time and in any order, so that their waits for the disk
+   * overlap. Tasks may run on other threads, so they must not need a lock that the caller holds. No further task starts
+   * after a failure. Returns, or throws the first failure, only when no task is running.
+   */
+  <T> void concurrently(Collection<T> items, int limit, Consumer<T> task);
+
+  default <T> void concurrently(Collection<T> items, Consumer<T> task) {
+    concurrently(items, CONCURRENCY, task);
+  }
 
   /**
    * The result of {@link LogDirectory#scan}.
