@@ -35,6 +35,8 @@ import org.HdrHistogram.Histogram;
 public final class Tails {
   /** A broker with 20,000 file descriptors accepts this number. */
   private static final int TAILS = 3_500;
+  /** The waits of all tails end together every 30 s, so the sample covers three whole periods. */
+  private static final int CPU_SAMPLE_SECONDS = 90;
   private static final Duration LIMIT = Duration.ofMinutes(1);
   private static final Shape SHAPE = new Shape(1, 100, 16);
   private static final String CAUGHT_UP = "\"caught_up\":true";
@@ -83,7 +85,7 @@ public final class Tails {
     Rounds<Rate> rounds = lab.alternate(tails + " idle tails", warmupShare,
         List.of(seconds -> HttpLoad.produce(http, busy, SHAPE, seconds)));
     lab.settle(5);
-    double cpuPercent = cluster.cpuPercent(lab.options().seconds());
+    double cpuPercent = cluster.cpuPercent(lab.options().size(CPU_SAMPLE_SECONDS));
     double heapMib = Processes.liveHeapMib(cluster.process(node.id()));
     String metrics = HttpConnection.once("GET", node.managementUrl() + "/actuator/prometheus", "", LIMIT).ok().text();
     if (!Pattern.compile("ottla_tails\\{.*kind=\"topic\".*} " + tails + "\\b").matcher(metrics).find()) {

@@ -17,6 +17,7 @@ import io.ottla.cli.local.NodeSpec;
 import io.ottla.common.error.ErrorCode;
 import io.ottla.common.metadata.BrokerRegistration;
 import io.ottla.common.metadata.MetadataImage;
+import io.ottla.common.metadata.PartitionState;
 import io.ottla.common.metadata.TopicImage;
 import io.ottla.common.wire.admin.CreateTopicRequest;
 import io.ottla.common.wire.admin.CreateTopicResponse;
@@ -25,6 +26,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.function.Predicate;
 import java.util.function.ToLongFunction;
 import java.util.stream.IntStream;
 
@@ -167,15 +169,19 @@ public final class ScaleRun {
    */
   private void lose(String fault, FakeBroker broker, ToLongFunction<FakeBroker> end) {
     long failedAt = end.applyAsLong(broker);
-    MetadataWatch.Seen recovered = watch.await("all partitions have a leader and the broker is in no ISR",
-        image -> !image.isActive(broker.id()) && isReplaced(image, broker.id()), TIMEOUT);
+    MetadataWatch.Seen elected = watch.await("all partitions have another leader",
+        image -> all(image, state -> state.hasLeader() && state.leader() != broker.id()), TIMEOUT);
+    MetadataWatch.Seen recovered = watch.await("the broker is in no ISR",
+        image -> !image.isActive(broker.id()) && all(image, state -> !state.isr().contains(broker.id())), TIMEOUT);
     table.row("A broker " + fault + ", until all its partitions have a new leader (s)",
+        Samples.format((elected.atNanos() - failedAt) / 1e9));
+    table.row("A broker " + fault + ", until it has left every ISR (s)",
         Samples.format((recovered.atNanos() - failedAt) / 1e9));
   }
 
-  private static boolean isReplaced(MetadataImage image, int brokerId) {
-    boolean[] replaced = {true};
-    image.forEachPartition((_, _, state) -> replaced[0] &= state.hasLeader() && !state.isr().contains(brokerId));
-    return replaced[0];
+  private static boolean all(MetadataImage image, Predicate<PartitionState> condition) {
+    boolean[] holds = {true};
+    image.forEachPartition((_, _, state) -> holds[0] &= condition.test(state));
+    return holds[0];
   }
 }
