@@ -5,6 +5,7 @@ import io.ottla.benchmarks.cluster.Wait;
 import io.ottla.benchmarks.harness.Lab;
 import io.ottla.benchmarks.harness.Options;
 import io.ottla.benchmarks.report.Manual;
+import io.ottla.benchmarks.report.Table;
 import io.ottla.benchmarks.tiered.TieredStorage;
 import io.ottla.cli.bench.Machine;
 import java.nio.file.Files;
@@ -70,7 +71,7 @@ public final class Benchmarks implements Callable<Integer> {
         Files.createDirectories(parent == null ? root.resolve(".ottla") : parent.toAbsolutePath()), "bench-");
     Runtime.getRuntime().addShutdownHook(new Thread(() -> cleanUp(data)));
     boolean aot = System.getenv("OTTLA_NO_AOT") == null;
-    if (aot) {
+    if (aot && !options.usesOtherBuild()) {
       System.err.println("Creating the missing AOT caches");
       Processes.run(root.resolve("ottla").toString(), "train");
     }
@@ -86,15 +87,20 @@ public final class Benchmarks implements Callable<Integer> {
 
   private List<Workload> selected() {
     CommandLine line = Objects.requireNonNull(spec).commandLine();
-    if (!options.isValid()) {
-      throw new ParameterException(line, "--seconds and --rounds must be positive, and --warmup must not be negative.");
-    }
+    options.problem().ifPresent(problem -> {
+      throw new ParameterException(line, problem);
+    });
+    List<Workload> supported = Workload.ALL.stream().filter(workload -> workload.supports(options)).toList();
     for (String name : names) {
       if (Workload.ALL.stream().noneMatch(workload -> workload.name().equals(name))) {
         throw new ParameterException(line, "There is no workload " + name + ". --list shows the workloads.");
       }
+      if (supported.stream().noneMatch(workload -> workload.name().equals(name))) {
+        throw new ParameterException(line, "The workload " + name + " does not support these options. --only and "
+            + "--flush-delays need a disk workload, and --baseline needs a comparison with Kafka.");
+      }
     }
-    return Workload.ALL.stream().filter(workload -> names.isEmpty() || names.contains(workload.name())).toList();
+    return supported.stream().filter(workload -> names.isEmpty() || names.contains(workload.name())).toList();
   }
 
   private void run(Workload workload, Lab lab, String command, String origin) {
@@ -107,10 +113,13 @@ public final class Benchmarks implements Callable<Integer> {
     }
     long start = System.nanoTime();
     try {
-      String section = Manual.section(workload.measurement().run(lab), command, origin);
+      Table table = workload.measurement().run(lab);
+      String section = Manual.section(options.baseline().isPresent() ? table.besideBaseline() : table, command, origin);
       System.out.println("\n" + section);
-      if (!printOnly && !options.smoke()) {
-        new Manual(root).write(workload.name(), section);
+      if (!printOnly && options.isPublishable()) {
+        Manual manual = new Manual(root);
+        manual.write(workload.name(),
+            options.flushDelays().isEmpty() ? section : manual.merged(workload.name(), section));
       }
       System.err.printf(Locale.ROOT, "Finished %s in %.0f s%n", workload.name(), Wait.secondsSince(start));
     } catch (Exception e) {

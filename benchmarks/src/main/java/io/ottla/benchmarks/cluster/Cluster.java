@@ -2,6 +2,7 @@ package io.ottla.benchmarks.cluster;
 
 import io.ottla.cli.bench.Machine;
 import io.ottla.cli.local.NodeSpec;
+import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Collection;
@@ -11,6 +12,7 @@ import java.util.Map;
 import java.util.concurrent.ExecutionException;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
+import javax.net.SocketFactory;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.CreateTopicsOptions;
 import org.apache.kafka.clients.admin.NewTopic;
@@ -34,6 +36,9 @@ public abstract class Cluster implements AutoCloseable {
   private final Map<Integer, ProcessHandle> processes = new HashMap<>();
   private @Nullable Admin admin;
   private int topics;
+  private @Nullable FlushControl flushes;
+  private Map<String, String> security = Map.of();
+  private SocketFactory sockets = SocketFactory.getDefault();
 
   /** @param controllerIds the nodes that are only controllers */
   Cluster(String name, Collection<Integer> kafkaPorts, List<Integer> controllerIds, List<Integer> brokerIds) {
@@ -44,7 +49,8 @@ public abstract class Cluster implements AutoCloseable {
     this.brokerIds = brokerIds;
   }
 
-  abstract ProcessHandle spawn(int nodeId) throws Exception;
+  /** Starts a node's JVM, whose command follows the words of the launcher. */
+  abstract ProcessHandle spawn(int nodeId, List<String> launcher) throws Exception;
 
   abstract Path nodeData(int nodeId);
 
@@ -62,11 +68,41 @@ public abstract class Cluster implements AutoCloseable {
     return bootstrapServers;
   }
 
+  public final List<Integer> brokerIds() {
+    return brokerIds;
+  }
+
+  /** Puts the nodes' flushes under a control. Call before the start. */
+  public final void useFlushControl(FlushControl control) {
+    flushes = control;
+  }
+
+  /** Makes the clients and the replication use TLS. Call before the start. */
+  public final void useTls(Tls tls) throws Exception {
+    configureTls(tls);
+    security = tls.clientSettings();
+    sockets = tls.sockets();
+  }
+
+  abstract void configureTls(Tls tls) throws IOException;
+
+  public final SocketFactory sockets() {
+    return sockets;
+  }
+
+  /** Adds the settings that a Kafka client needs to connect. */
+  final Map<String, Object> clientSettings(Map<String, ?> settings) {
+    Map<String, Object> all = new HashMap<>(settings);
+    all.putAll(security);
+    all.put("bootstrap.servers", bootstrapServers);
+    return all;
+  }
+
   public final Admin admin() {
     if (admin == null) {
       int timeoutMs = (int) Wait.TIMEOUT.toMillis();
-      admin = Admin.create(Map.of("bootstrap.servers", bootstrapServers, "reconnect.backoff.max.ms", 100,
-          "retry.backoff.max.ms", 100, "request.timeout.ms", timeoutMs, "default.api.timeout.ms", timeoutMs));
+      admin = Admin.create(clientSettings(Map.of("reconnect.backoff.max.ms", 100,
+          "retry.backoff.max.ms", 100, "request.timeout.ms", timeoutMs, "default.api.timeout.ms", timeoutMs)));
     }
     return admin;
   }
@@ -100,7 +136,8 @@ public abstract class Cluster implements AutoCloseable {
 
   /** Starts a node without waiting for it. */
   public final void launch(int nodeId) throws Exception {
-    processes.put(nodeId, Processes.spawn(() -> spawn(nodeId)));
+    List<String> launcher = flushes == null ? List.of() : flushes.launcher(nodeId);
+    processes.put(nodeId, Processes.spawn(() -> spawn(nodeId, launcher)));
   }
 
   /** Returns the process of a node, which must be running. */

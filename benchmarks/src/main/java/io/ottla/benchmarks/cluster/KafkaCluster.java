@@ -8,6 +8,7 @@ import java.io.InputStream;
 import java.lang.ProcessBuilder.Redirect;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
 import java.util.List;
 import java.util.Objects;
 import java.util.stream.Collectors;
@@ -111,9 +112,16 @@ public final class KafkaCluster extends Cluster {
   }
 
   @Override
-  ProcessHandle spawn(int nodeId) throws IOException {
+  void configureTls(Tls tls) throws IOException {
+    for (int id : BROKERS) {
+      Files.write(settingsFile(id), tls.kafkaSettings(), StandardOpenOption.APPEND);
+    }
+  }
+
+  @Override
+  ProcessHandle spawn(int nodeId, List<String> launcher) throws IOException {
     // Linux can share CPU time by process session, and each of Ottla's nodes has its own too.
-    List<String> command = Stream.of(NodeProcess.newSession(), List.of(Processes.JAVA), heap, FLAGS,
+    List<String> command = Stream.of(NodeProcess.newSession(), launcher, List.of(Processes.JAVA), heap, FLAGS,
         List.of("-cp", classPath, "kafka.Kafka", settingsFile(nodeId).toString())).flatMap(List::stream).toList();
     return new ProcessBuilder(command).redirectErrorStream(true)
         .redirectOutput(Redirect.appendTo(directory.resolve(nodeId + ".log").toFile())).start().toHandle();

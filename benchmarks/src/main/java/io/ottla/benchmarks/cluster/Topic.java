@@ -1,18 +1,21 @@
 package io.ottla.benchmarks.cluster;
 
 import java.time.Duration;
-import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.concurrent.Callable;
 import java.util.function.Consumer;
+import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import org.apache.kafka.clients.consumer.CloseOptions;
 import org.apache.kafka.clients.consumer.ConsumerRecord;
 import org.apache.kafka.clients.consumer.ConsumerRecords;
 import org.apache.kafka.clients.consumer.KafkaConsumer;
 import org.apache.kafka.clients.producer.KafkaProducer;
+import org.apache.kafka.common.ElectionType;
 import org.apache.kafka.common.TopicPartition;
+import org.apache.kafka.common.TopicPartitionInfo;
 import org.apache.kafka.common.serialization.ByteArrayDeserializer;
 import org.apache.kafka.common.serialization.ByteArraySerializer;
 
@@ -45,14 +48,33 @@ public final class Topic implements AutoCloseable {
 
   /** Returns the node ID of the first partition's leader. */
   public int leader() {
+    return describe().getFirst().leader().id();
+  }
+
+  /** Moves each leadership to the preferred replica, so that the brokers have equal shares. */
+  public void restoreLeaders() {
+    Wait.until("the preferred replicas lead " + name, () -> {
+      Set<TopicPartition> moved = describe().stream()
+          .filter(info -> info.leader() == null || info.leader().id() != info.replicas().getFirst().id())
+          .map(info -> partitions.get(info.partition())).collect(Collectors.toSet());
+      if (!moved.isEmpty()) {
+        cluster.admin().electLeaders(ElectionType.PREFERRED, moved).partitions().get();
+        Wait.seconds(1);
+      }
+      return moved.isEmpty();
+    });
+    cluster.awaitInSync(List.of(name));
+  }
+
+  public List<TopicPartitionInfo> describe() {
     return Wait.result(cluster.admin().describeTopics(List.of(name)).allTopicNames()).values().iterator().next()
-        .partitions().getFirst().leader().id();
+        .partitions();
   }
 
   /** Returns a producer that has the topic's metadata. Its defaults include {@code acks=all} and idempotence. */
   public KafkaProducer<byte[], byte[]> producer(Map<String, ?> settings) {
     KafkaProducer<byte[], byte[]> producer =
-        new KafkaProducer<>(withServers(settings), new ByteArraySerializer(), new ByteArraySerializer());
+        new KafkaProducer<>(cluster.clientSettings(settings), new ByteArraySerializer(), new ByteArraySerializer());
     producer.partitionsFor(name);
     return producer;
   }
@@ -60,16 +82,10 @@ public final class Topic implements AutoCloseable {
   /** Returns a consumer without a group, to which all partitions are assigned. */
   public KafkaConsumer<byte[], byte[]> consumer(Map<String, ?> settings) {
     KafkaConsumer<byte[], byte[]> consumer =
-        new KafkaConsumer<>(withServers(settings), new ByteArrayDeserializer(), new ByteArrayDeserializer());
+        new KafkaConsumer<>(cluster.clientSettings(settings), new ByteArrayDeserializer(), new ByteArrayDeserializer());
     consumer.assign(partitions);
     partitions.forEach(partition -> consumer.seek(partition, 0));
     return consumer;
-  }
-
-  private Map<String, Object> withServers(Map<String, ?> settings) {
-    Map<String, Object> all = new HashMap<>(settings);
-    all.put("bootstrap.servers", cluster.bootstrapServers());
-    return all;
   }
 
   /** Times a load that returns the number of its acknowledged records, and then verifies that number. */

@@ -4,6 +4,7 @@ import io.ottla.benchmarks.cluster.Cluster;
 import io.ottla.benchmarks.cluster.KafkaCluster;
 import io.ottla.benchmarks.cluster.OttlaCluster;
 import io.ottla.benchmarks.cluster.Processes;
+import io.ottla.benchmarks.cluster.Tls;
 import io.ottla.benchmarks.cluster.Wait;
 import io.ottla.benchmarks.load.KafkaLoad;
 import io.ottla.cli.local.ClusterSpec;
@@ -13,7 +14,9 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
+import java.util.Optional;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -23,7 +26,9 @@ import org.jspecify.annotations.Nullable;
  * alternating rounds. At most one cluster of each system runs at a time, because they use fixed ports.
  */
 public final class Lab {
-  private static final int KAFKA_PORT_OFFSET = 100;
+  private static final int RIVAL_PORT_OFFSET = 100;
+  /** The heap of Kafka's start script. */
+  private static final List<String> LARGE_HEAP = List.of("-Xmx1g", "-Xms1g");
   private static final double QUIET_SAMPLE_SECONDS = 0.25;
   /** Two idle clusters use less than this share of one core. */
   private static final double QUIET_CPU = 0.6;
@@ -34,7 +39,9 @@ public final class Lab {
   private final Path data;
   private final List<Cluster> clusters = new ArrayList<>();
   private @Nullable OttlaCluster ottla;
-  private @Nullable KafkaCluster kafka;
+  private @Nullable Cluster rival;
+  private final List<Side> sides = new ArrayList<>();
+  private boolean sidesUseTls;
 
   public Lab(Options options, Path root, Path data) {
     this.options = options;
@@ -49,33 +56,90 @@ public final class Lab {
   /** Returns the shared Ottla cluster. */
   public OttlaCluster ottla() throws Exception {
     if (ottla == null) {
+      stopSides();
       ottla = startWarm(newOttla(Map.of()));
     }
     return ottla;
   }
 
-  /** Returns the shared Kafka cluster, which has the heap of Kafka's start script. */
-  public KafkaCluster kafka() throws Exception {
-    if (kafka == null) {
-      kafka = startWarm(newKafka("-Xmx1g", "-Xms1g"));
+  /** Returns the shared cluster that Ottla is compared with: Kafka, or the build of {@code --baseline}. */
+  public Cluster rival() throws Exception {
+    if (rival == null) {
+      stopSides();
+      rival = startWarm(newRival(LARGE_HEAP, List.of()));
     }
-    return kafka;
+    return rival;
+  }
+
+  /** Returns the shared clusters of the disk workloads, Ottla first. All brokers have the same heap. */
+  public List<Side> sides(boolean tls) throws Exception {
+    if (sides.isEmpty() || sidesUseTls != tls) {
+      stopClusters();
+      sidesUseTls = tls;
+      if (options.runs("ottla")) {
+        startSide(newSubject(layout(0, Map.of()), List.of(), LARGE_HEAP).withSecrets());
+      }
+      if (options.runs("kafka")) {
+        startSide(newRival(LARGE_HEAP, LARGE_HEAP));
+      }
+    }
+    return List.copyOf(sides);
+  }
+
+  private void startSide(Cluster cluster) throws Exception {
+    System.err.println("Starting " + cluster.name() + " at " + cluster.bootstrapServers());
+    Path directory = newDirectory("conditions");
+    if (sidesUseTls) {
+      cluster.useTls(new Tls(directory));
+    }
+    sides.add(new Side(cluster, directory));
+    cluster.start();
+  }
+
+  private void stopSides() {
+    if (!sides.isEmpty()) {
+      stopClusters();
+    }
   }
 
   /** Prepares three controllers and three brokers. Call {@link #stopClusters} first. */
   public OttlaCluster newOttla(Map<String, String> settings) throws IOException {
-    Map<String, String> all = new HashMap<>(settings);
-    all.put("group.initial.rebalance.delay.ms", "0");
-    return newOttla(ClusterSpec.cluster(3, 3, options.basePort(), all), List.of()).withSecrets();
+    return newOttla(layout(0, settings), List.of()).withSecrets();
   }
 
   public OttlaCluster newOttla(ClusterSpec spec, List<String> flags) throws IOException {
-    return track(OttlaCluster.create(root, newDirectory("ottla"), spec, flags));
+    return newSubject(spec, flags, List.of());
   }
 
-  public KafkaCluster newKafka(String... heap) throws Exception {
+  /** Prepares Kafka with the first heap flags, or the build of {@code --baseline} with the second. */
+  public Cluster newRival(List<String> kafkaHeap, List<String> baselineHeap) throws Exception {
+    Optional<Path> baseline = options.baseline();
+    if (baseline.isPresent()) {
+      return newBuild("Baseline", baseline.get(), layout(RIVAL_PORT_OFFSET, Map.of()), List.of(), baselineHeap)
+          .withSecrets();
+    }
     return track(new KafkaCluster(KafkaCluster.jars(root, options.kafkaVersion()), newDirectory("kafka"),
-        data.resolve("kafka-formatted"), options.basePort() + KAFKA_PORT_OFFSET, List.of(heap)));
+        data.resolve("kafka-formatted"), options.basePort() + RIVAL_PORT_OFFSET, kafkaHeap));
+  }
+
+  private ClusterSpec layout(int portOffset, Map<String, String> settings) {
+    Map<String, String> all = new HashMap<>(settings);
+    all.put("group.initial.rebalance.delay.ms", "0");
+    return ClusterSpec.cluster(3, 3, options.basePort() + portOffset, all);
+  }
+
+  private OttlaCluster newSubject(ClusterSpec spec, List<String> flags, List<String> brokerHeap) throws IOException {
+    return newBuild("Ottla", options.build().orElse(root), spec, flags, brokerHeap);
+  }
+
+  private OttlaCluster newBuild(String name, Path checkout, ClusterSpec spec, List<String> flags,
+      List<String> brokerHeap) throws IOException {
+    List<String> all = new ArrayList<>(flags);
+    if (options.usesOtherBuild()) {
+      all.add("-XX:AOTMode=off");
+    }
+    return track(OttlaCluster.create(name, checkout, newDirectory(name.toLowerCase(Locale.ROOT)), spec, all))
+        .withBrokerFlags(Stream.concat(brokerHeap.stream(), options.brokerFlags().stream()).toList());
   }
 
   public Path newDirectory(String name) throws IOException {
@@ -92,7 +156,8 @@ public final class Lab {
     clusters.forEach(Cluster::close);
     clusters.clear();
     ottla = null;
-    kafka = null;
+    rival = null;
+    sides.clear();
   }
 
   /** Starts a cluster, and runs the produce and fetch paths until the JIT compiler has compiled them. */

@@ -53,7 +53,7 @@ public final class Failover {
 
   public static Table measure(Lab lab) throws Exception {
     Cluster ottla = lab.ottla();
-    Cluster kafka = lab.kafka();
+    Cluster kafka = lab.rival();
     Table table = Table.besideKafka();
     // The hangs are first, because a broker's code is cold after a restart.
     for (Fault fault : List.of(Fault.HANG, Fault.CRASH)) {

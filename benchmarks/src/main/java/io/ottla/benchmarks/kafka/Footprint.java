@@ -12,7 +12,7 @@ import java.util.Map;
 
 /** The start-up time and the idle cost of new clusters. Kafka's heap starts small here, as Ottla's does. */
 public final class Footprint {
-  private static final String[] KAFKA_HEAP = {"-Xmx512m", "-Xms32m"};
+  private static final List<String> KAFKA_HEAP = List.of("-Xmx512m", "-Xms32m");
 
   private record Usage(double cpuPercent, double residentMib) {}
 
@@ -22,7 +22,8 @@ public final class Footprint {
   public static Table start(Lab lab) throws Exception {
     lab.stopClusters();
     Rounds<Double> seconds = lab.alternate("Start", 0,
-        List.of(_ -> startAndStop(lab, lab.newOttla(Map.of())), _ -> startAndStop(lab, lab.newKafka(KAFKA_HEAP))));
+        List.of(_ -> startAndStop(lab, lab.newOttla(Map.of())),
+            _ -> startAndStop(lab, lab.newRival(KAFKA_HEAP, List.of()))));
     return Table.besideKafka().compare("Start of six nodes (s)", seconds.lowerIsBetter(Double::doubleValue));
   }
 
@@ -35,7 +36,7 @@ public final class Footprint {
   public static Table idle(Lab lab) throws Exception {
     lab.stopClusters();
     List<Trial<Usage>> sides = new ArrayList<>();
-    for (Cluster cluster : List.of(lab.newOttla(Map.of()), lab.newKafka(KAFKA_HEAP))) {
+    for (Cluster cluster : List.of(lab.newOttla(Map.of()), lab.newRival(KAFKA_HEAP, List.of()))) {
       cluster.start();
       // A sample lasts twice the usual time, because the kernel counts CPU time in ticks of 10 ms.
       sides.add(seconds -> new Usage(cluster.cpuPercent(2 * seconds), cluster.residentMib()));

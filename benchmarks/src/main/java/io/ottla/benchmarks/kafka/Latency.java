@@ -29,7 +29,7 @@ public final class Latency {
 
   public static Table measure(Lab lab) throws Exception {
     try (Topic ottla = lab.ottla().createTopic();
-        Topic kafka = lab.kafka().createTopic()) {
+        Topic kafka = lab.rival().createTopic()) {
       Rounds<Percentiles> rounds =
           lab.alternate("Latency", 0.2, List.of(seconds -> run(ottla, seconds), seconds -> run(kafka, seconds)));
       return Table.besideKafka().compare("End-to-end latency, p50 (ms)", rounds.lowerIsBetter(Percentiles::p50))

@@ -14,12 +14,12 @@ import io.ottla.cli.bench.BenchOptions.Shape;
 import io.ottla.cli.bench.HttpTarget;
 import io.ottla.cli.bench.Measured;
 import io.ottla.cli.bench.ReadFormat;
-import java.net.URI;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.stream.Stream;
 
 /** The records per second of Kafka's Java client on both systems, and of Ottla's HTTP API beside that client. */
 public final class Throughput {
@@ -49,11 +49,11 @@ public final class Throughput {
   }
 
   private void produce(String title, int partitions, Map<String, ?> settings, int size) throws Exception {
-    List<Cluster> clusters = List.of(lab.ottla(), lab.kafka());
+    List<Cluster> clusters = List.of(lab.ottla(), lab.rival());
     try (KafkaLoad ottla = KafkaLoad.unkeyed(clusters.getFirst().createTopic(partitions, Map.of()), settings, size);
         KafkaLoad kafka = KafkaLoad.unkeyed(clusters.getLast().createTopic(partitions, Map.of()), settings, size)) {
       double warmupShare = partitions > Topic.PARTITIONS ? 0.25 : 0.1;
-      addRow(title, 0, lab.alternate(title, warmupShare, List.of(ottla::stream, kafka::stream)));
+      addRow(title, lab.alternate(title, warmupShare, List.of(ottla::stream, kafka::stream)));
     }
   }
 
@@ -65,8 +65,8 @@ public final class Throughput {
 
   private void consume(String title, Map<String, ?> settings, int size, int records) throws Exception {
     try (KafkaLoad ottla = KafkaLoad.unkeyed(lab.ottla().createTopic(), settings, size);
-        KafkaLoad kafka = KafkaLoad.unkeyed(lab.kafka().createTopic(), settings, size)) {
-      addRow(title, 0, lab.alternate(title, List.of(fillAndRead(ottla, records), fillAndRead(kafka, records))));
+        KafkaLoad kafka = KafkaLoad.unkeyed(lab.rival().createTopic(), settings, size)) {
+      addRow(title, lab.alternate(title, List.of(fillAndRead(ottla, records), fillAndRead(kafka, records))));
     }
   }
 
@@ -77,54 +77,84 @@ public final class Throughput {
 
   public Table httpProduce() throws Exception {
     // The shared warm-up uses only the Kafka protocol.
-    try (Topic topic = lab.ottla().createTopic();
-        HttpTarget http = HttpLoad.target(lab.ottla().urls(), "--topic", topic.name())) {
-      lab.warmUp(0.75, seconds -> HttpLoad.produce(http, topic, SMALL_REQUESTS.getFirst(), seconds));
+    for (Cluster cluster : List.of(lab.ottla(), lab.rival())) {
+      if (cluster instanceof OttlaCluster ottla) {
+        try (Topic topic = ottla.createTopic();
+            HttpTarget http = HttpLoad.target(ottla.urls(), "--topic", topic.name())) {
+          lab.warmUp(0.75, seconds -> HttpLoad.produce(http, topic, SMALL_REQUESTS.getFirst(), seconds));
+        }
+      }
     }
     for (Shape shape : SMALL_REQUESTS) {
-      httpProduce(shape, lab.ottla().urls(), DEFAULT_BATCH_BYTES, shape.equals(SMALL_REQUESTS.getFirst()) ? 0.2 : 0.05);
+      httpProduce(shape, 3, DEFAULT_BATCH_BYTES, shape.equals(SMALL_REQUESTS.getFirst()) ? 0.2 : 0.05);
     }
-    httpProduce(LARGE_REQUESTS, lab.ottla().urls().subList(0, 1), 256 * KB, 0.1);
+    httpProduce(LARGE_REQUESTS, 1, 256 * KB, 0.1);
     return table;
   }
 
   /** Kafka's producer does not linger, because each client waits for its acknowledgements. */
-  private void httpProduce(Shape shape, List<URI> urls, int batchBytes, double warmupShare) throws Exception {
+  private void httpProduce(Shape shape, int brokers, int batchBytes, double warmupShare) throws Exception {
     String title = "HTTP produce " + HttpLoad.describe(shape);
     try (Topic topic = lab.ottla().createTopic();
-        HttpTarget http = HttpLoad.target(urls, "--topic", topic.name());
-        KafkaLoad kafka = KafkaLoad.keyed(lab.kafka().createTopic(), Map.of("linger.ms", 0, "batch.size", batchBytes),
-            shape.valueBytes())) {
-      addRow(title, 0, lab.alternate(title, warmupShare,
-          List.of(seconds -> HttpLoad.produce(http, topic, shape, seconds),
-              seconds -> kafka.closedLoop(shape.clients(), shape.records(), seconds))));
+        HttpTarget http = HttpLoad.target(lab.ottla().urls().subList(0, brokers), "--topic", topic.name())) {
+      Trial<Rate> subject = seconds -> HttpLoad.produce(http, topic, shape, seconds);
+      if (lab.rival() instanceof OttlaCluster baseline) {
+        try (Topic other = baseline.createTopic();
+            HttpTarget target = HttpLoad.target(baseline.urls().subList(0, brokers), "--topic", other.name())) {
+          addRow(title, lab.alternate(title, warmupShare,
+              List.of(subject, seconds -> HttpLoad.produce(target, other, shape, seconds))));
+        }
+      } else {
+        try (KafkaLoad kafka = KafkaLoad.keyed(lab.rival().createTopic(),
+            Map.of("linger.ms", 0, "batch.size", batchBytes), shape.valueBytes())) {
+          addRow(title, lab.alternate(title, warmupShare,
+              List.of(subject, seconds -> kafka.closedLoop(shape.clients(), shape.records(), seconds))));
+        }
+      }
     }
   }
 
   public Table httpConsume() throws Exception {
-    OttlaCluster ottla = lab.ottla();
-    try (KafkaLoad kafka = KafkaLoad.keyed(lab.kafka().createTopic(), Map.of(), 100);
-        HttpTarget http = HttpLoad.target(ottla.urls())) {
-      long records = http.fill(lab.options().size(500_000));
-      List<Trial<Rate>> sides = new ArrayList<>();
-      for (ReadFormat format : List.of(ReadFormat.BATCHES, ReadFormat.BINARY, ReadFormat.JSON)) {
-        sides.add(seconds -> Rate.repeat(seconds, () -> {
-          long cpuBefore = ottla.brokerCpuNanos();
-          Measured measured = http.drain(format);
-          return new Rate(measured.records(), measured.nanos(), ottla.brokerCpuNanos() - cpuBefore).expect(records);
-        }));
+    int size = lab.options().size(500_000);
+    try (HttpTarget http = HttpLoad.target(lab.ottla().urls())) {
+      long records = http.fill(size);
+      List<Trial<Rate>> reads = reads(lab.ottla(), http, records);
+      if (lab.rival() instanceof OttlaCluster baseline) {
+        try (HttpTarget other = HttpLoad.target(baseline.urls())) {
+          compareReads(reads, reads(baseline, other, other.fill(size)), "");
+        }
+      } else {
+        try (KafkaLoad kafka = KafkaLoad.keyed(lab.rival().createTopic(), Map.of(), 100)) {
+          compareReads(reads, List.of(fillAndRead(kafka, records)), "; Kafka reads binary");
+        }
       }
-      sides.add(fillAndRead(kafka, records));
-      Rounds<Rate> rounds = lab.alternate("HTTP consume", 0.05, sides);
-      addRow("HTTP consume 100 B as record batches", 0, rounds);
-      addRow("HTTP consume 100 B as base64", 1, rounds);
-      addRow("HTTP consume 100 B as JSON", 2, rounds);
     }
     return table;
   }
 
-  private void addRow(String title, int side, Rounds<Rate> rounds) {
-    table.compare(title + " (records/s)", rounds.higherIsBetter(side, Rate::perSecond),
-        rounds.medians(side, Rate::cpuMicrosEach));
+  private static List<Trial<Rate>> reads(OttlaCluster ottla, HttpTarget http, long records) {
+    List<Trial<Rate>> reads = new ArrayList<>();
+    for (ReadFormat format : List.of(ReadFormat.BATCHES, ReadFormat.BINARY, ReadFormat.JSON)) {
+      reads.add(seconds -> Rate.repeat(seconds, () -> {
+        long cpuBefore = ottla.brokerCpuNanos();
+        Measured measured = http.drain(format);
+        return new Rate(measured.records(), measured.nanos(), ottla.brokerCpuNanos() - cpuBefore).expect(records);
+      }));
+    }
+    return reads;
+  }
+
+  /** Compares each format with its own rival, or all formats with the only one. */
+  private void compareReads(List<Trial<Rate>> reads, List<Trial<Rate>> rivals, String remark) throws Exception {
+    Rounds<Rate> rounds = lab.alternate("HTTP consume", 0.05, Stream.concat(reads.stream(), rivals.stream()).toList());
+    List<String> formats = List.of("record batches", "base64" + remark, "JSON" + remark);
+    for (int i = 0; i < formats.size(); i++) {
+      addRow("HTTP consume 100 B as " + formats.get(i), rounds.pair(i, reads.size() + i % rivals.size()));
+    }
+  }
+
+  private void addRow(String title, Rounds<Rate> rounds) {
+    table.compare(title + " (records/s)", rounds.higherIsBetter(Rate::perSecond),
+        rounds.medians(Rate::cpuMicrosEach));
   }
 }

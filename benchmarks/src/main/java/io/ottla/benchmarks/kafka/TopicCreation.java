@@ -23,7 +23,7 @@ public final class TopicCreation {
   public static Table measure(Lab lab) throws Exception {
     int count = lab.options().size(100);
     Cluster ottla = lab.ottla();
-    Cluster kafka = lab.kafka();
+    Cluster kafka = lab.rival();
     Rounds<Seconds> rounds =
         lab.alternate("Create topics", 0.02, List.of(_ -> run(lab, ottla, count), _ -> run(lab, kafka, count)));
     String title = "Create " + count + " topics, until ";

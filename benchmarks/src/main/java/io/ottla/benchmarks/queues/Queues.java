@@ -18,12 +18,14 @@ public final class Queues {
   public static Table besideKafka(Lab lab) throws Exception {
     Table table = Table.besideKafka();
     WorkQueue http = new HttpQueue(lab.ottla().urls(), new Backlog(lab.ottla(), 0), "none");
-    WorkQueue kafka = new ShareGroup(new Backlog(lab.kafka(), 0), ShareGroup.Mode.SYNC);
+    WorkQueue kafka = lab.rival() instanceof OttlaCluster baseline
+        ? new HttpQueue(baseline.urls(), new Backlog(baseline, 0), "none")
+        : new ShareGroup(new Backlog(lab.rival(), 0), ShareGroup.Mode.SYNC);
     compare(lab, table, "Queue over HTTP, batches of 100", BATCH, 0.3, http, kafka);
     compare(lab, table, "Queue over HTTP, single messages", 1, 0.1, http, kafka);
     compare(lab, table, "Share consumer, batches of 100", BATCH, 0.3,
         new ShareGroup(new Backlog(lab.ottla(), 0), ShareGroup.Mode.DEFAULT),
-        new ShareGroup(new Backlog(lab.kafka(), 0), ShareGroup.Mode.DEFAULT));
+        new ShareGroup(new Backlog(lab.rival(), 0), ShareGroup.Mode.DEFAULT));
     return table;
   }
 

@@ -5,7 +5,9 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 import java.util.Collections;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.stream.Stream;
 
 /**
@@ -38,6 +40,26 @@ public record Manual(Path root) {
       replace(CHART, Chart.svg(bars));
       replace(README, read(README).with("chart", "![Ottla compared with Apache Kafka](" + CHART + ")").text());
     }
+  }
+
+  /**
+   * Returns the section of a partial run, completed with the page's other rows. While any of those remain, the commands
+   * of the earlier runs remain too.
+   */
+  public String merged(String workload, String partial) throws IOException {
+    Map<String, String> rows = new LinkedHashMap<>();
+    Map<String, String> commands = new LinkedHashMap<>();
+    for (String line : (page().section(workload) + partial).lines().toList()) {
+      if (line.startsWith("|")) {
+        rows.put(Table.cells(line).getFirst(), line);
+      } else if (line.startsWith(COMMAND)) {
+        String command = line.substring(0, line.lastIndexOf('`'));
+        commands.remove(command);
+        commands.put(command, line);
+      }
+    }
+    String table = String.join("\n", rows.values());
+    return partial.startsWith(table) ? partial : table + "\n\n" + String.join("\n\n", commands.values()) + "\n";
   }
 
   /** Returns the ratios of a section that this program has written, if it is a comparison with Kafka. */

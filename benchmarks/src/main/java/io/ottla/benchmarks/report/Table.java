@@ -21,6 +21,13 @@ public final class Table {
     return new Table(Stream.concat(KAFKA_COLUMNS.stream(), Stream.of(moreColumns)).toArray(String[]::new));
   }
 
+  /** Returns a copy for a run in which another build of Ottla has taken Kafka's place. */
+  public Table besideBaseline() {
+    Table copy = new Table(header.stream().map(name -> name.replace("Kafka", "Baseline")).toArray(String[]::new));
+    copy.rows.addAll(rows);
+    return copy;
+  }
+
   public Table row(String... cells) {
     if (cells.length != header.size()) {
       throw new IllegalArgumentException("The row " + List.of(cells) + " does not match the columns " + header);

@@ -26,6 +26,20 @@ class LabTest {
   }
 
   @Test
+  void onlyAComparisonOfThisBuildWithKafkaIsPublished() {
+    assertThat(options("--flush-delays", "0,10").isPublishable()).isTrue();
+    assertThat(List.of(options("--only", "ottla"), options("--baseline", "old"), options("--build", "old")))
+        .allMatch(options -> options.problem().isEmpty()).noneMatch(Options::isPublishable);
+  }
+
+  @Test
+  void invalidAndContradictoryOptionsAreRejected() {
+    assertThat(List.of(options("--only", "both"), options("--only", "kafka", "--baseline", "old"),
+        options("--only", "kafka", "--broker-flag=-Xmx2g"), options("--flush-delays=3,-1"),
+        options("--sustained-seconds", "0"))).allMatch(options -> options.problem().isPresent());
+  }
+
+  @Test
   void theCommandOfATableHasOnlyTheOptionsThatChangeItsResults() {
     assertThat(options("--rounds", "3", "--base-port", "30000").arguments()).isEmpty();
     assertThat(options("--warmup", "120", "--seconds", "2.5", "--kafka-version", "4.3.2").arguments())

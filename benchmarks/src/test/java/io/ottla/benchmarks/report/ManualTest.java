@@ -75,6 +75,25 @@ class ManualTest {
   }
 
   @Test
+  void aPartialRunReplacesOnlyItsOwnRowsAndAddsItsCommand() throws IOException {
+    manual.write("produce", Manual.section(new Table("Delay", "Rate").row("0", "a").row("3", "b"), "all", "first"));
+    for (String run : List.of("second", "third")) {
+      String partial = Manual.section(new Table("Delay", "Rate").row("0", run), "some", run);
+      manual.write("produce", manual.merged("produce", partial));
+    }
+
+    assertThat(manual.page().section("produce").strip()).isEqualTo("""
+        | Delay | Rate |
+        |---|---|
+        | 0 | third |
+        | 3 | b |
+
+        Command: `all`, first.
+
+        Command: `some`, third.""");
+  }
+
+  @Test
   void aComparisonWithoutKafkaIsNotCharted() throws IOException {
     write("produce", new Table("Workload", "Typed", "Untyped", "Ratio"), "Avro", 0.9);
 

@@ -1,0 +1,4 @@
+@NullMarked
+package io.ottla.benchmarks.load;
+
+import org.jspecify.annotations.NullMarked;
