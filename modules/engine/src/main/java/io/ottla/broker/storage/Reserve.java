@@ -104,19 +104,17 @@ final class Reserve {
   }
 
   /**
-   * Deletes the reserve file to free disk space, so that the caller can retry the write that failed. Throws if the
-   * reserve is already used up.
+   * Deletes the reserve file to free disk space, so that the caller can retry the write that failed. The retry can also
+   * succeed if the file is already gone, because a concurrent write may just have released it.
    */
   synchronized void release(IOException cause) throws StorageFullException {
     try {
       releaseDescriptor(); // a deleted file keeps its space while it is open
-      if (Files.deleteIfExists(file)) {
-        return;
-      }
+      Files.deleteIfExists(file);
     } catch (IOException e) {
       cause.addSuppressed(e);
+      throw new StorageFullException("the disk is full, and the reserved space cannot be released", cause);
     }
-    throw new StorageFullException("the disk is full, and the reserved space is already used up", cause);
   }
 
   void close() throws IOException {
