@@ -23,9 +23,9 @@ import org.jspecify.annotations.Nullable;
  * carrier, and all requests share a few carriers. A virtual thread therefore hands its I/O to a platform thread of the
  * directory and waits for the result. A platform thread runs its I/O itself.
  *
- * <p>The directory is <i>stalled</i> while one of its operations has been running for longer than the caller is willing
- * to wait. A stall is not a failure: it ends when the operation returns. Idle threads exit, so there is nothing to
- * close. Thread-safe.
+ * <p>The directory is <i>stalled</i> while one of its operations has made no {@linkplain #progress progress} for longer
+ * than the caller is willing to wait. A stall is not a failure: it ends when the system call returns. Idle threads
+ * exit, so there is nothing to close. Thread-safe.
  */
 public final class DirectoryIo {
   /** How long a thread that serves several log directories waits for a blocked file operation in one directory. */
@@ -38,6 +38,7 @@ public final class DirectoryIo {
   /** The maximum number of operations that virtual threads may run concurrently on this directory's threads. */
   static final int MAX_HAND_OFFS = 32;
   private static final long CHECK_MS = 20;
+  private static final ThreadLocal<Runnable> PROGRESS = ThreadLocal.withInitial(() -> () -> {});
 
   private final String name;
   private final MonotonicClock clock;
@@ -56,11 +57,15 @@ public final class DirectoryIo {
   }
 
   private final class Running {
-    private final long sinceMs = clock.millis();
+    private volatile long sinceMs = clock.millis();
     private final boolean read;
 
     Running(boolean read) {
       this.read = read;
+    }
+
+    synchronized void restart() {
+      sinceMs = clock.millis();
     }
   }
 
@@ -105,11 +110,14 @@ public final class DirectoryIo {
       return handOff(() -> execute(operation, read));
     }
     Running current = new Running(read);
+    Runnable outer = PROGRESS.get();
+    PROGRESS.set(current::restart);
     running.add(current);
     try {
       return operation.run();
     } finally {
       running.remove(current);
+      PROGRESS.set(outer);
     }
   }
 
@@ -200,7 +208,21 @@ public final class DirectoryIo {
 
   // ---- stalls
 
-  /** Whether an operation has been running for at least {@code stallMs}. */
+  /**
+   * Returns the action that restarts the stall timer of the calling thread's operation, if it has one. An operation of
+   * many system calls runs the action between them, on any thread. If these calls are concurrent, a blocked call counts
+   * from the end of the others.
+   */
+  public static Runnable progress() {
+    return PROGRESS.get();
+  }
+
+  /** Restarts the stall timer of the calling thread's operation. See {@link #progress}. */
+  public static void reportProgress() {
+    progress().run();
+  }
+
+  /** Whether an operation has made no progress for at least {@code stallMs}. */
   public boolean isStalled(long stallMs) {
     return isStalled(stallMs, false);
   }

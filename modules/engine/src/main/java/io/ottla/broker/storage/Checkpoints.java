@@ -2,6 +2,7 @@ package io.ottla.broker.storage;
 
 import io.ottla.broker.log.port.CheckpointDirectory;
 import io.ottla.broker.log.port.StorageFullException;
+import io.ottla.common.disk.DirectoryIo;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
@@ -103,6 +104,7 @@ class Checkpoints implements CheckpointDirectory {
       channel.write(bytes);
     }
     channel.force(true);
+    DirectoryIo.reportProgress();
   }
 
   @Override
@@ -117,6 +119,7 @@ class Checkpoints implements CheckpointDirectory {
     try (FileChannel channel = opened(() -> FileChannel.open(directory, StandardOpenOption.READ))) {
       channel.force(true);
     }
+    DirectoryIo.reportProgress();
   }
 
   /**

@@ -1,6 +1,7 @@
 package io.ottla.broker.storage;
 
 import io.ottla.broker.log.port.LogDirectory;
+import io.ottla.common.disk.DirectoryIo;
 import io.ottla.common.process.NodeThreads;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -31,10 +32,12 @@ final class ConcurrentFiles {
 
   /** Runs a step for all directories, and waits for every thread. No further step starts after a failure. */
   static <T> void each(Map<Path, T> directories, Step<T> step) throws IOException {
+    Runnable progress = DirectoryIo.progress();
     try {
       each(directories.entrySet(), LogDirectory.CONCURRENCY, one -> {
         try {
           step.at(one.getKey(), one.getValue());
+          progress.run();
         } catch (IOException e) {
           throw new UncheckedIOException(e);
         }

@@ -1,6 +1,7 @@
 package io.ottla.broker.storage;
 
 import io.ottla.broker.log.port.NewPartition;
+import io.ottla.common.disk.DirectoryIo;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
@@ -17,6 +18,7 @@ import java.util.Map;
  */
 final class NewDirectories {
   private final Map<Content, Path> originals = new HashMap<>();
+  private final Runnable progress = DirectoryIo.progress();
 
   private record Content(String name, ByteBuffer bytes) {}
 
@@ -78,6 +80,7 @@ final class NewDirectories {
     for (Map.Entry<String, byte[]> file : content.checkpoints().entrySet()) {
       if (path.equals(original(file))) {
         flush(path.resolve(file.getKey()), StandardOpenOption.WRITE);
+        progress.run();
       }
     }
     flush(path, StandardOpenOption.READ);

@@ -6,6 +6,7 @@ import io.ottla.broker.log.port.LogDirectory;
 import io.ottla.broker.log.port.NewPartition;
 import io.ottla.broker.log.port.PartitionDirectory;
 import io.ottla.broker.log.port.PartitionMetadata;
+import io.ottla.common.disk.DirectoryIo;
 import io.ottla.common.disk.DirectoryMode;
 import io.ottla.common.id.TopicIdPartition;
 import io.ottla.common.text.ChecksummedText;
@@ -199,6 +200,7 @@ public final class NioLogDirectory implements LogDirectory {
     List<PartitionDirectory> partitions = new ArrayList<>();
     List<String> setAside = new ArrayList<>();
     for (Path path : directories(root)) {
+      DirectoryIo.reportProgress();
       String name = name(path);
       if (name.endsWith(NEW_SUFFIX) || name.endsWith(DELETED_SUFFIX)) {
         remove(path);
@@ -219,6 +221,7 @@ public final class NioLogDirectory implements LogDirectory {
     List<Path> found = new ArrayList<>();
     try (DirectoryStream<Path> entries = Files.newDirectoryStream(root, Files::isDirectory)) {
       for (Path entry : entries) {
+        DirectoryIo.reportProgress();
         if (REPLICA_NAME.matcher(name(entry)).matches()) {
           found.add(entry);
         }
@@ -244,6 +247,7 @@ public final class NioLogDirectory implements LogDirectory {
   public synchronized List<PartitionDirectory> create(List<NewPartition> partitions) throws IOException {
     Map<Path, NewPartition> unfinished = new LinkedHashMap<>();
     for (NewPartition one : partitions) {
+      DirectoryIo.reportProgress();
       Path path = pathOf(one.metadata().id());
       if (Files.exists(path)) {
         throw new IOException(path + " already exists");
@@ -270,6 +274,7 @@ public final class NioLogDirectory implements LogDirectory {
   private List<PartitionDirectory> publish(List<NewPartition> partitions) throws IOException {
     List<PartitionDirectory> created = new ArrayList<>();
     for (NewPartition one : partitions) {
+      DirectoryIo.reportProgress();
       Path path = pathOf(one.metadata().id());
       Files.move(unfinished(path), path, StandardCopyOption.ATOMIC_MOVE);
       created.add(new NioPartitionDirectory(path, one.metadata(), reserve, openFiles));
@@ -289,6 +294,7 @@ public final class NioLogDirectory implements LogDirectory {
     if (Files.exists(path)) {
       remove(path);
     }
+    DirectoryIo.reportProgress();
   }
 
   private static byte[] content(PartitionMetadata metadata) {
@@ -307,8 +313,10 @@ public final class NioLogDirectory implements LogDirectory {
     Map<Path, List<Path>> files = new HashMap<>();
     for (Path path : moved) { // one at a time, because a listing needs a file descriptor
       files.put(path, reserve.runWithRetry(() -> filesIn(path)));
+      DirectoryIo.reportProgress();
     }
-    ConcurrentFiles.each(files, NioLogDirectory::remove);
+    Runnable progress = DirectoryIo.progress();
+    ConcurrentFiles.each(files, (path, content) -> remove(path, content, progress));
   }
 
   @Override
@@ -329,6 +337,7 @@ public final class NioLogDirectory implements LogDirectory {
     List<PartitionMetadata> kept = new ArrayList<>();
     try (DirectoryStream<Path> entries = Files.newDirectoryStream(root, "*" + KEPT_SUFFIX)) {
       for (Path entry : entries) {
+        DirectoryIo.reportProgress();
         PartitionMetadata metadata = Files.isDirectory(entry) ? readMetadata(entry) : null;
         if (metadata != null) {
           kept.add(metadata);
@@ -355,16 +364,18 @@ public final class NioLogDirectory implements LogDirectory {
       target = root.resolve(name(path) + "." + number + suffix);
     }
     Files.move(path, target, StandardCopyOption.ATOMIC_MOVE);
+    DirectoryIo.reportProgress();
     return target;
   }
 
   private void remove(Path path) throws IOException {
-    remove(path, reserve.runWithRetry(() -> filesIn(path)));
+    remove(path, reserve.runWithRetry(() -> filesIn(path)), DirectoryIo.progress());
   }
 
-  private static void remove(Path path, List<Path> files) throws IOException {
+  private static void remove(Path path, List<Path> files, Runnable progress) throws IOException {
     for (Path file : files) {
       Files.delete(file);
+      progress.run();
     }
     Files.delete(path);
   }

@@ -2,6 +2,7 @@ package io.ottla.broker.storage;
 
 import io.ottla.broker.log.port.JournalFile;
 import io.ottla.broker.log.port.SegmentFile;
+import io.ottla.common.disk.DirectoryIo;
 import io.ottla.common.disk.DiskTrouble;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -111,6 +112,7 @@ final class NioSegmentFile implements SegmentFile, JournalFile {
           position += target.write(piece, position);
           source.position(source.position() + piece.position());
           size = Math.max(size, position);
+          reportProgress(source);
         }
         return position;
       }));
@@ -132,9 +134,16 @@ final class NioSegmentFile implements SegmentFile, JournalFile {
         }
         target.position(target.position() + read);
         at += read;
+        reportProgress(target);
       }
       return at - position;
     });
+  }
+
+  private static void reportProgress(ByteBuffer transferred) {
+    if (transferred.hasRemaining()) {
+      DirectoryIo.reportProgress();
+    }
   }
 
   private static ByteBuffer piece(ByteBuffer buffer) {
@@ -248,6 +257,7 @@ final class NioSegmentFile implements SegmentFile, JournalFile {
     try {
       if (dirty && flushFailure == null) {
         flush();
+        DirectoryIo.reportProgress();
       }
       synchronized (stateLock) {
         boolean unused = users == 0 && (!dirty || flushFailure != null);
