@@ -35,7 +35,11 @@ public final class DirectoryIo {
    * flush a full segment.
    */
   public static final long LONG_STALL_MS = 5_000;
-  /** The maximum number of operations that virtual threads may run concurrently on this directory's threads. */
+  /**
+   * The maximum number of operations of one kind that virtual threads may run concurrently on this directory's threads.
+   * Each kind has its own permits, so that consumers of a slow disk delay neither a write nor the single reads that
+   * replicate it.
+   */
   static final int MAX_HAND_OFFS = 32;
   private static final long CHECK_MS = 20;
   private static final ThreadLocal<Runnable> PROGRESS = ThreadLocal.withInitial(() -> () -> {});
@@ -43,7 +47,9 @@ public final class DirectoryIo {
   private final String name;
   private final MonotonicClock clock;
   private final ExecutorService threads;
-  private final Semaphore permits = new Semaphore(MAX_HAND_OFFS);
+  private final Semaphore readRequests = new Semaphore(MAX_HAND_OFFS);
+  private final Semaphore singleReads = new Semaphore(MAX_HAND_OFFS);
+  private final Semaphore writes = new Semaphore(MAX_HAND_OFFS);
   private final Set<Running> running = ConcurrentHashMap.newKeySet();
 
   @FunctionalInterface
@@ -106,8 +112,9 @@ public final class DirectoryIo {
 
   private <T extends @Nullable Object> T execute(Operation<T> operation, boolean read) throws IOException {
     if (Thread.currentThread().isVirtual()) {
+      Semaphore permits = read ? singleReads : writes;
       permits.acquireUninterruptibly();
-      return handOff(() -> execute(operation, read));
+      return handOff(permits, () -> execute(operation, read));
     }
     Running current = new Running(read);
     Runnable outer = PROGRESS.get();
@@ -124,7 +131,7 @@ public final class DirectoryIo {
   // ---- tasks of several operations
 
   /**
-   * Runs all file operations of a client request as one task on a platform thread. The task must not wait for a lock
+   * Runs all file operations of a read request as one task on a platform thread. The task must not wait for a lock
    * that a virtual thread can hold during I/O, because that thread may be waiting for the semaphore permit that the
    * task holds.
    *
@@ -132,12 +139,21 @@ public final class DirectoryIo {
    *     not run
    */
   public <T extends @Nullable Object> T request(Supplier<T> task) {
+    return runTask(readRequests, task);
+  }
+
+  /** Like {@link #request}, for a request that writes. It never waits for a permit that a read holds. */
+  public <T extends @Nullable Object> T writeRequest(Supplier<T> task) {
+    return runTask(writes, task);
+  }
+
+  private <T extends @Nullable Object> T runTask(Semaphore permits, Supplier<T> task) {
     if (!Thread.currentThread().isVirtual()) {
       return task.get();
     }
-    acquirePermit();
+    acquirePermit(permits);
     try {
-      return handOff(task::get);
+      return handOff(permits, task::get);
     } catch (IOException e) {
       throw new IllegalStateException("a supplier threw a checked exception", e);
     }
@@ -154,11 +170,11 @@ public final class DirectoryIo {
     if (!Thread.currentThread().isVirtual()) {
       return task.get();
     }
-    acquirePermit();
+    acquirePermit(readRequests);
     CountDownLatch ended = new CountDownLatch(1);
     CompletableFuture<Operation<T>> outcome = start(() -> outcomeOf(task::get));
     var _ = outcome.thenRun(() -> {
-      permits.release();
+      readRequests.release();
       ended.countDown();
     });
     if (!acquire(ended::await, LONG_STALL_MS)) {
@@ -172,7 +188,7 @@ public final class DirectoryIo {
     }
   }
 
-  private void acquirePermit() {
+  private void acquirePermit(Semaphore permits) {
     if (!permits.tryAcquire() && !acquire(permits::tryAcquire, LONG_STALL_MS)) {
       throw stalled();
     }
@@ -184,7 +200,7 @@ public final class DirectoryIo {
   }
 
   /** Runs the operation on a platform thread, waits uninterruptibly like a system call, and releases the permit. */
-  private <T extends @Nullable Object> T handOff(Operation<T> operation) throws IOException {
+  private <T extends @Nullable Object> T handOff(Semaphore permits, Operation<T> operation) throws IOException {
     CompletableFuture<Operation<T>> outcome = new CompletableFuture<>();
     try {
       threads.execute(() -> outcome.complete(outcomeOf(operation)));

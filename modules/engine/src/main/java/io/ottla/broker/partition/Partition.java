@@ -157,7 +157,7 @@ public final class Partition {
   DelayedProduce appendLocked(ByteBuffer sent, ByteBuffer batch, long nowMs, int acks,
       Function<LeaderReplica, AppendDecision> append) {
     LeaderReplica leader = replica.requireWritableLeader();
-    DelayedProduce produce = switch (io.request(() -> append.apply(leader))) {
+    DelayedProduce produce = switch (io.writeRequest(() -> append.apply(leader))) {
       case AppendDecision.Rejected(ErrorCode code, String message) -> throw new OttlaException(code, message);
       case AppendDecision.Appended(long base, long end, int epoch) -> {
         context.observer().appended(replica.topic(), end - base, sent.remaining());
