@@ -15,19 +15,30 @@ import java.util.concurrent.atomic.AtomicInteger;
  * Thread-safe.
  */
 public class Purgatory implements AutoCloseable {
-  private static final int MAX_WAITS = 50_000;
+  private static final int MIN_CAPACITY = 50_000;
+  /**
+   * Requests have two fifths of the heap, and a Kafka producer's batch is charged more than 640 bytes, so producers
+   * exhaust the memory budget first. The capacity bounds the waits that no open request pays for.
+   */
+  private static final int HEAP_BYTES_PER_WAIT = 1_600;
   /**
    * The delay of a no-op task that is never cancelled. The timer thread wakes whenever a new task becomes the earliest
    * one; keeping this task at the head of the queue avoids those wake-ups for longer timeouts.
    */
   private static final long QUIET_MS = 500;
 
+  private final long capacity;
   private final ScheduledThreadPoolExecutor timer;
   private final AtomicInteger waits = new AtomicInteger();
   private final AtomicInteger reads = new AtomicInteger();
   private final AtomicBoolean isQuiet = new AtomicBoolean();
 
   public Purgatory() {
+    this(Runtime.getRuntime().maxMemory());
+  }
+
+  Purgatory(long heapBytes) {
+    capacity = Math.max(MIN_CAPACITY, heapBytes / HEAP_BYTES_PER_WAIT);
     timer = new ScheduledThreadPoolExecutor(1, task -> new Thread(task, "ottla-purgatory"));
     timer.setRemoveOnCancelPolicy(true);
     timer.setExecuteExistingDelayedTasksAfterShutdownPolicy(false);
@@ -35,7 +46,7 @@ public class Purgatory implements AutoCloseable {
 
   /** Acquires a slot for one delayed operation. Returns false if the purgatory is full. */
   boolean admit() {
-    boolean admitted = waits.incrementAndGet() <= MAX_WAITS;
+    boolean admitted = waits.incrementAndGet() <= capacity;
     if (!admitted) {
       release();
     }
