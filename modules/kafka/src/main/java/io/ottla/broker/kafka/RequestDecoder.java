@@ -5,6 +5,7 @@ import java.nio.ByteBuffer;
 import java.util.EnumSet;
 import java.util.Set;
 import java.util.function.BooleanSupplier;
+import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.message.RequestHeaderData;
 import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.protocol.ByteBufferAccessor;
@@ -39,6 +40,11 @@ final class RequestDecoder extends ByteBufferAccessor {
   private static final Set<ApiKeys> KEYED_REQUESTS = EnumSet.of(ApiKeys.SHARE_FETCH, ApiKeys.SHARE_ACKNOWLEDGE);
   /** A request of these APIs with more fields is large: see {@link LargeRequests}. */
   static final int MAX_SMALL_FIELDS = 512;
+  /**
+   * A Produce request keeps only its topics in a hash table, so its partitions do not make it large. Its keys are its
+   * strings, unknown tags and topic ids.
+   */
+  static final int MAX_SMALL_PRODUCE_KEYS = 128;
   private static final long MAX_DECODING_MS = 2_000;
   private static final int PRODUCE_RESULT_BYTES = 640;
   private static final int FETCH_RESULT_BYTES = 320;
@@ -69,20 +75,26 @@ final class RequestDecoder extends ByteBufferAccessor {
     }
   }
 
+  private enum Size {
+    SMALL,
+    LARGE
+  }
+
   private final ApiKeys key;
   private final long allowance;
-  private final int maxFields;
+  private final Size maxSize;
   private final BooleanSupplier overdue;
   private long used;
   private int fields;
   private int smallFields;
   private int stringsLeft;
+  private int keys;
 
-  private RequestDecoder(ApiKeys key, byte[] frame, long allowance, int maxFields, BooleanSupplier overdue) {
+  private RequestDecoder(ApiKeys key, byte[] frame, long allowance, Size maxSize, BooleanSupplier overdue) {
     super(ByteBuffer.wrap(frame));
     this.key = key;
     this.allowance = allowance;
-    this.maxFields = maxFields;
+    this.maxSize = maxSize;
     this.overdue = overdue;
     this.stringsLeft = key == ApiKeys.PRODUCE ? MAX_PRODUCE_STRINGS : MAX_FIELDS;
   }
@@ -90,8 +102,7 @@ final class RequestDecoder extends ByteBufferAccessor {
   /** Decodes a request in a short time, or returns null if the request is large. */
   static @Nullable Request decodeIfSmall(ApiKeys key, short version, byte[] frame, long allowance)
       throws CloseException {
-    RequestDecoder in =
-        new RequestDecoder(key, frame, allowance, isKeyed(key) ? MAX_SMALL_FIELDS : MAX_FIELDS, () -> false);
+    RequestDecoder in = new RequestDecoder(key, frame, allowance, Size.SMALL, () -> false);
     try {
       return in.read(version);
     } catch (CloseException e) {
@@ -106,7 +117,7 @@ final class RequestDecoder extends ByteBufferAccessor {
   static Request decode(ApiKeys key, short version, byte[] frame, long allowance, MonotonicClock clock)
       throws CloseException {
     long deadlineMs = clock.millis() + MAX_DECODING_MS;
-    return new RequestDecoder(key, frame, allowance, MAX_FIELDS, () -> clock.millis() > deadlineMs).read(version);
+    return new RequestDecoder(key, frame, allowance, Size.LARGE, () -> clock.millis() > deadlineMs).read(version);
   }
 
   private Request read(short version) throws CloseException {
@@ -127,11 +138,12 @@ final class RequestDecoder extends ByteBufferAccessor {
   }
 
   private boolean isLarge() {
-    return isKeyed(key) && fields - smallFields > MAX_SMALL_FIELDS;
+    return key == ApiKeys.PRODUCE ? keys > MAX_SMALL_PRODUCE_KEYS
+        : (fields - smallFields > MAX_SMALL_FIELDS && isKeyed(key));
   }
 
   private boolean isExhausted() {
-    return used > allowance || fields > MAX_FIELDS || fields - smallFields > maxFields || stringsLeft < 0
+    return used > allowance || fields > MAX_FIELDS || (maxSize == Size.SMALL && isLarge()) || stringsLeft < 0
         || overdue.getAsBoolean();
   }
 
@@ -173,6 +185,12 @@ final class RequestDecoder extends ByteBufferAccessor {
   }
 
   @Override
+  public Uuid readUuid() {
+    keys++;
+    return super.readUuid();
+  }
+
+  @Override
   public int readUnsignedVarint() {
     chargeField();
     return super.readUnsignedVarint();
@@ -184,6 +202,7 @@ final class RequestDecoder extends ByteBufferAccessor {
       throw new IllegalArgumentException("a field has " + length + " bytes, but only " + remaining() + " remain");
     }
     stringsLeft--;
+    keys++;
     charge(length);
     return super.readArray(length);
   }

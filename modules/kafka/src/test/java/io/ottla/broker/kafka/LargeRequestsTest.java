@@ -13,10 +13,12 @@ import java.util.Map;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.stream.IntStream;
+import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.message.CreateTopicsRequestData;
 import org.apache.kafka.common.message.CreateTopicsRequestData.CreatableReplicaAssignment;
 import org.apache.kafka.common.message.CreateTopicsRequestData.CreatableTopic;
 import org.apache.kafka.common.message.DeleteGroupsRequestData;
+import org.apache.kafka.common.message.ProduceRequestData;
 import org.apache.kafka.common.message.ShareFetchRequestData;
 import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.protocol.ApiMessage;
@@ -83,6 +85,29 @@ class LargeRequestsTest {
     assertThatThrownBy(
         () -> RequestDecoder.decode(ApiKeys.CREATE_TOPICS, (short) 7, body, 1 << 20, () -> nowMs.addAndGet(10)))
         .hasMessageContaining("too many elements");
+  }
+
+  private static ProduceRequestData produce(int topics, int partitions) {
+    ProduceRequestData request = new ProduceRequestData();
+    for (int i = 0; i < topics; i++) {
+      request.topicData().add(new ProduceRequestData.TopicProduceData().setName("t" + i).setTopicId(new Uuid(1, i))
+          .setPartitionData(IntStream.range(0, partitions)
+              .mapToObj(index -> new ProduceRequestData.PartitionProduceData().setIndex(index)).toList()));
+    }
+    return request;
+  }
+
+  @Test
+  void onlyItsTopicsMakeAProduceRequestLarge() throws Exception {
+    for (short version : new short[] {3, 12, 13}) {
+      byte[] partitions = body(produce(10, 1_000), version);
+      assertThat(RequestDecoder.decodeIfSmall(ApiKeys.PRODUCE, version, partitions, 1 << 20)).isNotNull();
+      assertThat(RequestDecoder.decode(ApiKeys.PRODUCE, version, partitions, 1 << 20, () -> 0).large()).isFalse();
+
+      byte[] topics = body(produce(RequestDecoder.MAX_SMALL_PRODUCE_KEYS + 1, 0), version);
+      assertThat(RequestDecoder.decodeIfSmall(ApiKeys.PRODUCE, version, topics, 1 << 20)).isNull();
+      assertThat(RequestDecoder.decode(ApiKeys.PRODUCE, version, topics, 1 << 20, () -> 0).large()).isTrue();
+    }
   }
 
   @Test
