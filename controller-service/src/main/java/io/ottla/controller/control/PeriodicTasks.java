@@ -18,6 +18,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 
 /**
  * The active controller's background tasks. Each task is derived from the image and the broker sessions, and remains
@@ -42,7 +43,9 @@ final class PeriodicTasks {
   private long configsCompleteAt = -1;
   private boolean electionsDue = true;
   private long lastBalanceMs;
-  private List<MetadataRecord> offeredBalance = List.of();
+  private PreferredLeaderBalancer.Batch offeredBalance = PreferredLeaderBalancer.Batch.NONE;
+  /** The brokers whose leaderships did not fit into the last batch. The next batch is then due immediately. */
+  private Set<Integer> unfinishedBalance = Set.of();
   private long pausedUntilMs;
 
   PeriodicTasks(ControlSettings settings, BrokerSessions sessions, BrokerControl brokers, RandomSource random,
@@ -97,8 +100,9 @@ final class PeriodicTasks {
     if (records.size() >= LARGE_ENTRY_RECORDS) {
       pausedUntilMs = nowMs + PAUSE_MS;
     }
-    if (!offeredBalance.isEmpty() && records.equals(offeredBalance)) {
-      offeredBalance = List.of();
+    if (!offeredBalance.moves().isEmpty() && records.equals(offeredBalance.moves())) {
+      unfinishedBalance = offeredBalance.unfinished();
+      offeredBalance = PreferredLeaderBalancer.Batch.NONE;
       lastBalanceMs = nowMs;
     }
   }
@@ -173,15 +177,16 @@ final class PeriodicTasks {
 
   private Optional<PeriodicChange> balance(MetadataImage image, long nowMs) {
     boolean due = settings.balanceIntervalMs() > 0 && nowMs - lastBalanceMs >= settings.balanceIntervalMs();
-    if (!due) {
+    if (!due && unfinishedBalance.isEmpty()) {
       return Optional.empty();
     }
-    offeredBalance = PreferredLeaderBalancer.moves(image, settings.imbalancePercent(),
+    offeredBalance = PreferredLeaderBalancer.next(image, settings.imbalancePercent(), unfinishedBalance,
         id -> sessions.unfencedForMs(id, nowMs) >= settings.balanceMinUnfencedMs());
-    if (offeredBalance.isEmpty()) {
+    if (offeredBalance.moves().isEmpty()) {
+      unfinishedBalance = Set.of();
       lastBalanceMs = nowMs;
     }
-    return unlessEmpty(offeredBalance, Kind.PREFERRED_LEADER);
+    return unlessEmpty(offeredBalance.moves(), Kind.PREFERRED_LEADER);
   }
 
   private static Optional<PeriodicChange> unlessEmpty(List<MetadataRecord> records, Kind kind) {

@@ -24,14 +24,25 @@ final class PreferredLeaderBalancer {
   }
 
   /**
-   * Returns the preferred leader elections that are due.
+   * The elections for one entry of the metadata log.
+   *
+   * @param unfinished the brokers that may need another batch
+   */
+  record Batch(List<MetadataRecord> moves, Set<Integer> unfinished) {
+    static final Batch NONE = new Batch(List.of(), Set.of());
+  }
+
+  /**
+   * Returns the next preferred leader elections that are due.
    *
    * @param imbalancePercent the percentage of a broker's preferred partitions that other brokers may lead
+   * @param unfinished the result of the previous batch; these brokers stay due below the percentage
    * @param settled matches the brokers that have been unfenced for long enough to get their leaderships back
    */
-  static List<MetadataRecord> moves(MetadataImage image, int imbalancePercent, IntPredicate settled) {
+  static Batch next(MetadataImage image, int imbalancePercent, Set<Integer> unfinished, IntPredicate settled) {
     Set<Integer> due = dueBrokers(image, imbalancePercent);
-    due.removeIf(broker -> !settled.test(broker) || !image.isActive(broker));
+    due.addAll(unfinished);
+    due.removeIf(broker -> !image.isActive(broker) || !settled.test(broker));
     List<MetadataRecord> moves = new ArrayList<>();
     if (!due.isEmpty()) {
       for (TopicImage topic : image.topics()) {
@@ -40,7 +51,7 @@ final class PreferredLeaderBalancer {
         }
       }
     }
-    return moves;
+    return new Batch(moves, moves.size() < MAX_MOVES ? Set.of() : due);
   }
 
   /** Returns the brokers that have lost more than the allowed percentage of their preferred leaderships. */
