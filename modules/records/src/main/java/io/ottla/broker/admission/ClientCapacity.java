@@ -15,9 +15,11 @@ public record ClientCapacity(HeapPlan plan, long maxFiles, int listeners, boolea
   public static final long BYTES_PER_CONNECTION = 24 * 1024;
   private static final long BYTES_PER_KAFKA_CONNECTION = 6 * 1024;
   private static final long BYTES_PER_KAFKA_TLS_CONNECTION = 40 * 1024;
-  private static final int MAX_KAFKA_CONNECTIONS = 100_000;
   private static final int MIN_CONNECTIONS = 100;
-  private static final int MAX_CONNECTIONS = 20_000;
+  /** HTTP gets more descriptors than this only if {@link #PRIORITY_KAFKA_FILES} remain for a Kafka listener. */
+  private static final int PRIORITY_HTTP_FILES = 20_000;
+  private static final int PRIORITY_KAFKA_FILES = 100_000;
+  private static final int MAX_PERMITS = 20_000;
   private static final int MIN_PERMITS = 160;
 
   /** Creates the limits of a broker without a bucket. */
@@ -40,9 +42,10 @@ public record ClientCapacity(HeapPlan plan, long maxFiles, int listeners, boolea
    * because logs and connections to other nodes need the rest.
    */
   public int connections() {
-    long files = maxFiles / (hasKafka ? 4 : 2);
+    long files = hasKafka ? Math.min(maxFiles / 4, Math.max(PRIORITY_HTTP_FILES, maxFiles / 2 - PRIORITY_KAFKA_FILES))
+        : maxFiles / 2;
     return Math.clamp(Math.min(plan().httpConnections() / BYTES_PER_CONNECTION, files), MIN_CONNECTIONS,
-        MAX_CONNECTIONS);
+        Integer.MAX_VALUE);
   }
 
   /**
@@ -51,7 +54,7 @@ public record ClientCapacity(HeapPlan plan, long maxFiles, int listeners, boolea
    */
   public int kafkaConnections(boolean encrypted) {
     long fit = plan().kafkaConnections() / bytesPerKafkaConnection(encrypted);
-    return Math.clamp(Math.min(fit, maxFiles / 2 - connections()), MIN_CONNECTIONS, MAX_KAFKA_CONNECTIONS);
+    return Math.clamp(Math.min(fit, maxFiles / 2 - connections()), MIN_CONNECTIONS, Integer.MAX_VALUE);
   }
 
   /** Returns the memory that the threads, buffers and objects of an idle Kafka connection take. */
@@ -73,7 +76,7 @@ public record ClientCapacity(HeapPlan plan, long maxFiles, int listeners, boolea
    * has just started, so the permits of all listeners together must fit into half of that budget.
    */
   public int permitsPerListener() {
-    int fit = Math.clamp(memoryBytes() / 2 / MemoryBudget.REQUEST_BYTES, MIN_CONNECTIONS, MAX_CONNECTIONS) / listeners;
+    int fit = Math.clamp(memoryBytes() / 2 / MemoryBudget.REQUEST_BYTES, MIN_CONNECTIONS, MAX_PERMITS) / listeners;
     return Math.min(fit, Math.max(MIN_PERMITS, fit / 3));
   }
 

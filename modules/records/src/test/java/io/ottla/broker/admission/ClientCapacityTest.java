@@ -14,7 +14,17 @@ class ClientCapacityTest {
   void connectionsLeaveDescriptorsForLogsAndOtherNodes() {
     assertThat(new ClientCapacity(8192 * MIB, 16_384, 1).connections()).isEqualTo(8_192);
     assertThat(new ClientCapacity(8192 * MIB, 1_024, 1).connections()).isEqualTo(512);
-    assertThat(new ClientCapacity(8192 * MIB, Long.MAX_VALUE, 1).connections()).isEqualTo(20_000);
+  }
+
+  @Test
+  void connectionsFollowALargeHeapButLeaveScarceDescriptorsToKafkaClients() {
+    ClientCapacity large = new ClientCapacity(8192 * MIB, Long.MAX_VALUE, 1, true);
+    assertThat(large.connections()).isEqualTo(58_254);
+    assertThat(large.kafkaConnections(false)).isEqualTo(174_762);
+
+    ClientCapacity fewerFiles = new ClientCapacity(8192 * MIB, 131_072, 1, true);
+    assertThat(fewerFiles.connections()).isEqualTo(20_000);
+    assertThat(fewerFiles.kafkaConnections(false)).isEqualTo(45_536);
   }
 
   @Test

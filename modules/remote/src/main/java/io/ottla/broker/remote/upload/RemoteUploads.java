@@ -48,7 +48,9 @@ import org.slf4j.LoggerFactory;
  */
 public final class RemoteUploads implements RemoteTask, AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(RemoteUploads.class);
-  private static final int WORKERS = 4;
+  private static final int MIN_WORKERS = 4;
+  /** The share of this much heap for transfers holds two uploads, so the uploads leave memory for copies. */
+  private static final long HEAP_BYTES_PER_WORKER = 256L << 20;
   private static final int MAX_GARBAGE_KEYS = 20_000;
   private static final long ADOPTION_POLL_MS = 1_000;
   private static final long MAX_ADOPTION_BACKOFF_MS = 30_000;
@@ -69,7 +71,8 @@ public final class RemoteUploads implements RemoteTask, AutoCloseable {
   private final Semaphore garbageCapacity = new Semaphore(MAX_GARBAGE_KEYS);
   private final Map<TopicIdPartition, Task> tasks = new ConcurrentHashMap<>();
   private final ScheduledThreadPoolExecutor timer = NodeThreads.timer("ottla-upload-timer");
-  private final TransferWorkers workers = new TransferWorkers("ottla-upload", WORKERS);
+  private final TransferWorkers workers = new TransferWorkers("ottla-upload",
+      workerCount(Runtime.getRuntime().maxMemory(), Runtime.getRuntime().availableProcessors()));
   private volatile boolean closed;
 
   public RemoteUploads(UploadContext context, BrokerView view, Supplier<Now> clock, RandomSource random,
@@ -80,6 +83,11 @@ public final class RemoteUploads implements RemoteTask, AutoCloseable {
     this.replicas = replicas;
     this.commits = commits;
     this.deletions = new TopicDeletions(view, cluster, context, request -> controllers.get().administer(request, null));
+  }
+
+  /** Uploads encrypt and checksum their bytes, so a large machine leaves half of its CPUs to the clients. */
+  static int workerCount(long heapBytes, int processors) {
+    return (int) Math.max(MIN_WORKERS, Math.min(heapBytes / HEAP_BYTES_PER_WORKER, processors / 2));
   }
 
   public void start() {
