@@ -101,6 +101,12 @@ public final class HttpTransport {
     this.client = (trust == null ? builder : builder.sslContext(trust)).build();
   }
 
+  /** Returns whether a new connection to the server starts with a TLS handshake. */
+  public boolean usesTls(URI server) {
+    return "https".equals(server.getScheme())
+        || (certificate != null && certificate.isFor(server) && !plain.contains(server.getAuthority()));
+  }
+
   public sealed interface Result {
     /** The server sent a response, which may have any status. */
     record Responded(Reply reply) implements Result {}

@@ -15,7 +15,6 @@ import io.ottla.cli.terminal.Json;
 import io.ottla.cli.terminal.Table;
 import java.net.URI;
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Comparator;
 import java.util.LinkedHashMap;
@@ -34,7 +33,10 @@ import picocli.CommandLine.Option;
     footer = {"", "Examples:", "  ottla quorum status", "  ottla quorum status --controller 127.0.0.1:9081 --json", "",
         "The exit code is 6 if there is no leader."})
 public final class QuorumStatusCommand extends BaseCommand implements Callable<Integer> {
-  private static final Duration TIMEOUT = Duration.ofSeconds(2);
+  private static final ConcurrentQueries PLAIN_QUERIES =
+      new ConcurrentQueries(Duration.ofSeconds(4), Duration.ofSeconds(2));
+  private static final ConcurrentQueries TLS_QUERIES =
+      new ConcurrentQueries(HttpTransport.defaultConnectTimeout(true), Duration.ofSeconds(4));
   @Mixin
   private ControllerOptions controllers = new ControllerOptions();
   @Option(names = "--json", description = "Print each controller's status as a JSON array.")
@@ -65,15 +67,17 @@ public final class QuorumStatusCommand extends BaseCommand implements Callable<I
 
   private static List<StatusResponse> query(HttpTransport transport, Collection<URI> controllers)
       throws InterruptedException {
-    List<StatusResponse> responses = new ArrayList<>();
-    for (URI controller : controllers) {
-      responses.add(query(transport, controller));
-    }
-    return responses;
+    boolean tls = controllers.stream().anyMatch(transport::usesTls);
+    ConcurrentQueries queries = tls ? TLS_QUERIES : PLAIN_QUERIES;
+    Map<URI, Result> results = queries.send(controllers,
+        controller -> transport.exchange(controller, Call.get("/raft/v1/status", "application/json"), queries.limit()),
+        Result.Responded.class::isInstance);
+    Result late = new Result.NoResponse(tls ? "connect timed out" : "the request timed out");
+    return controllers.stream().map(controller -> response(controller, results.getOrDefault(controller, late)))
+        .toList();
   }
 
-  private static StatusResponse query(HttpTransport transport, URI controller) throws InterruptedException {
-    Result result = transport.exchange(controller, Call.get("/raft/v1/status", "application/json"), TIMEOUT);
+  private static StatusResponse response(URI controller, Result result) {
     return switch (result) {
       case Result.Responded(var reply) when reply.ok() -> new StatusResponse(controller, reply.json(), "");
       case Result.Responded(var reply) -> new StatusResponse(controller, null, reply.errorMessage());
@@ -92,7 +96,8 @@ public final class QuorumStatusCommand extends BaseCommand implements Callable<I
         continue;
       }
       Call call = Call.get("/raft/v1/recovery", "application/json");
-      if (transport.exchange(response.controller(), call, TIMEOUT) instanceof Result.Responded(var reply) && reply.ok()
+      Duration timeout = HttpTransport.defaultConnectTimeout(transport.usesTls(response.controller()));
+      if (transport.exchange(response.controller(), call, timeout) instanceof Result.Responded(var reply) && reply.ok()
           && reply.json().path("inProgress").asBoolean()) {
         recoveries.put(response.controller(), reply.json());
       }
