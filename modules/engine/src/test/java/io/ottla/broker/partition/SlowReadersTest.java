@@ -27,7 +27,7 @@ class SlowReadersTest {
     try (ExecutorService threads = Executors.newVirtualThreadPerTaskExecutor()) {
       try {
         for (int i = 0; i < 64; i++) {
-          threads.execute(() -> io.request(() -> {
+          var _ = threads.submit(() -> io.request(() -> {
             reading.countDown();
             return diskResponds.join();
           }));
