@@ -593,6 +593,28 @@ class GroupApisTest {
         e -> assertThat(e.code()).isEqualTo(code));
   }
 
+  /** The Java consumer retries COORDINATOR_LOAD_IN_PROGRESS for JoinGroup, but not for SyncGroup or Heartbeat. */
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void aMemberJoinsAgainIfItsCoordinatorReloadsDuringARebalance(boolean oldestVersions) {
+    oldest = oldestVersions;
+    JoinGroupResponseData joined = join();
+    String member = joined.memberId();
+    GroupGateway loaded = groups;
+    brokerId = 2; // skips the leader's wait for the load
+    groups = returning(GroupGateway.class,
+        CompletableFuture.failedFuture(ErrorCode.COORDINATOR_LOAD_IN_PROGRESS.exception("loading")));
+
+    assertThat(sync(member, joined.generationId()).error()).isEqualTo(Errors.REBALANCE_IN_PROGRESS);
+    assertThat(heartbeat(member, joined.generationId()).error()).isEqualTo(Errors.NONE);
+    assertThat(join(member, 10_000).error()).isEqualTo(Errors.COORDINATOR_LOAD_IN_PROGRESS);
+
+    brokerId = 1;
+    groups = loaded;
+    assertThat(join(member, 10_000).data().generationId()).isEqualTo(joined.generationId());
+    assertThat(sync(member, joined.generationId()).data().assignment()).containsExactly(7);
+  }
+
   @Test
   void aBrokerThatIsNotTheCoordinatorDoesNotForward() {
     brokerId = 2;

@@ -120,7 +120,9 @@ final class MembershipHandlers {
       response.setProtocolType(synced.protocolType()).setProtocolName(synced.protocolName())
           .setAssignment(synced.assignment().bytes());
     } catch (OttlaException e) {
-      response.setErrorCode(errors.of(data.groupId(), e).code());
+      // The Java consumer throws COORDINATOR_LOAD_IN_PROGRESS from poll here, but retries it when it joins again.
+      boolean loading = e.code() == ErrorCode.COORDINATOR_LOAD_IN_PROGRESS;
+      response.setErrorCode((loading ? Errors.REBALANCE_IN_PROGRESS : errors.of(data.groupId(), e)).code());
     }
     return new SyncGroupResponse(response);
   }
