@@ -163,7 +163,8 @@ public final class ConsumerPoll implements AutoCloseable {
         assign(poll.assignment());
         return;
       } catch (OttlaException e) {
-        open |= e.code().outcome() != Outcome.REFUSED;
+        // A coordinator without a lease starts the poll in its memory, and only then rejects the request.
+        open |= e.code().outcome() != Outcome.REFUSED || e.code().retriable();
         if (e.code() != ErrorCode.CONCURRENT_POLL || clock.millis() >= giveUpMs) {
           throw e;
         }

@@ -16,6 +16,7 @@ import java.util.List;
 import java.util.TreeSet;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -62,17 +63,35 @@ class FailedPollTest {
     }
   }
 
+  private static FakeGroups subscribed(SingleBroker broker) throws Exception {
+    broker.transactional(new UUID(7, 7)).plain(2);
+    FakeGroups groups = new FakeGroups(broker.image());
+    groups.call(new GroupCall.CreateMember("g", "m", SETTINGS.toStored()));
+    groups.call(new GroupCall.Subscribe("g", "m", new Subscription.Names(new TreeSet<>(List.of("orders")))));
+    return groups;
+  }
+
   @ParameterizedTest
   @CsvSource({"BeginPoll, true", "BeginPoll, false", "Deliver, false"})
   void aPollWithAnUnknownOutcomeDoesNotBlockTheNextOne(String type, boolean applied, @TempDir Path root)
       throws Exception {
     try (SingleBroker broker = new SingleBroker(root)) {
-      broker.transactional(new UUID(7, 7)).plain(2);
-      FakeGroups groups = new FakeGroups(broker.image());
-      groups.call(new GroupCall.CreateMember("g", "m", SETTINGS.toStored()));
-      groups.call(new GroupCall.Subscribe("g", "m", new Subscription.Names(new TreeSet<>(List.of("orders")))));
+      FakeGroups groups = subscribed(broker);
 
       assertThatThrownBy(() -> firstOffset(new Lossy(groups, type, applied), broker.gateway())).hasMessage("lost");
+
+      assertThat(firstOffset(groups, broker.gateway())).isZero();
+    }
+  }
+
+  @Test
+  void aPollThatACoordinatorWithoutALeaseRejectsDoesNotBlockTheNextOne(@TempDir Path root) throws Exception {
+    try (SingleBroker broker = new SingleBroker(root)) {
+      FakeGroups groups = subscribed(broker);
+
+      groups.setLeaseValid(false);
+      assertThatThrownBy(() -> firstOffset(groups, broker.gateway())).hasMessageContaining("lost contact");
+      groups.setLeaseValid(true);
 
       assertThat(firstOffset(groups, broker.gateway())).isZero();
     }

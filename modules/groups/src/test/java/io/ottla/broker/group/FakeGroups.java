@@ -27,7 +27,8 @@ public final class FakeGroups implements GroupGateway {
   private final AtomicLong skippedMs = new AtomicLong();
   private volatile KnownTopics known;
   private volatile TransactionVerifier verifier = _ -> CompletableFuture.completedFuture(1L);
-  private final GroupShard shard = new GroupShard(FakeOffsetsTopic.only(new FakeLeadership(1, List.of())),
+  private final FakeLeadership leadership = new FakeLeadership(1, List.of());
+  private final GroupShard shard = new GroupShard(FakeOffsetsTopic.only(leadership),
       new GroupServices(Scheduler.THREADS,
           () -> new Now(System.nanoTime() / 1_000_000 + skippedMs.get(), System.currentTimeMillis()), this::known,
           this::verify, new LongAdder()),
@@ -62,6 +63,11 @@ public final class FakeGroups implements GroupGateway {
   public void skip(long ms) {
     skippedMs.addAndGet(ms);
     shard.update(true);
+  }
+
+  /** Sets whether the coordinator's broker has a valid lease from the controllers. */
+  void setLeaseValid(boolean valid) {
+    leadership.certain = valid;
   }
 
   /** The metadata have changed. */
