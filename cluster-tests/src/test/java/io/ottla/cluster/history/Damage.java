@@ -169,12 +169,10 @@ public enum Damage {
   private Pair pick(History history, Random random) {
     TopicFates topics = new TopicFates();
     List<Produce> acknowledged = new ArrayList<>();
-    // A read from the bucket ends with its object, so some records are the last one of every read that has them.
-    Set<String> skippable = new HashSet<>();
+    Set<String> changeable = new HashSet<>();
     history.forEach(event -> {
-      if (this == SKIPPED && event instanceof Read read && read.records().size() > 2) {
-        read.records().subList(0, read.records().size() - 1)
-            .forEach(seen -> skippable.add(read.topic() + " " + read.partition() + " " + seen.offset()));
+      if (event instanceof Read read) {
+        changeable(read).forEach(seen -> changeable.add(read.topic() + " " + read.partition() + " " + seen.offset()));
       }
       if (event instanceof Event.TopicChange change) {
         topics.add(change);
@@ -188,11 +186,21 @@ public enum Damage {
       Produce second = acknowledged.get(random.nextInt(acknowledged.size()));
       Produce first = acknowledged.stream().filter(one -> one.topic().equals(second.topic())
           && one.partition() == second.partition() && one.end() < second.start()).findFirst().orElse(null);
-      if (first != null && (this != SKIPPED
-          || skippable.contains(second.topic() + " " + second.partition() + " " + second.offset()))) {
+      if (first != null && changeable.contains(second.topic() + " " + second.partition() + " " + second.offset())) {
         return new Pair(first, second);
       }
     }
     throw new IllegalStateException("no two acknowledged records to damage");
+  }
+
+  /** Returns the records of a read to which this damage can be done. */
+  private List<Seen> changeable(Read read) {
+    List<Seen> records = read.records();
+    return switch (this) {
+      // A read from the bucket ends with its object, so some records are the last one of every read that has them.
+      case SKIPPED -> records.size() > 2 ? records.subList(0, records.size() - 1) : List.of();
+      case READ_ONCE_OTHERWISE -> read.reader() == Reader.FINAL ? List.of() : records;
+      default -> records;
+    };
   }
 }

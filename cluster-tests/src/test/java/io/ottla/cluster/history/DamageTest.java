@@ -7,6 +7,7 @@ import io.ottla.cluster.history.Event.Replica;
 import io.ottla.cluster.history.Event.Seen;
 import java.util.ArrayList;
 import java.util.List;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
@@ -41,9 +42,19 @@ class DamageTest {
     assertThat(HistoryChecker.check(healthy, Terms.USUAL).violations()).isEmpty();
     for (int seed = 0; seed < 20; seed++) {
       Verdict verdict = HistoryChecker.check(damage.to(healthy, seed), Terms.USUAL);
-      boolean cannotBeSkipped = damage == Damage.SKIPPED && verdict.isClean(); // the last record of every read
-      assertThat(verdict.counts().containsKey(damage.expected()) || cannotBeSkipped).as("%s, seed %s: %s", damage, seed,
-          verdict.counts()).isTrue();
+      assertThat(verdict.counts()).as("%s, seed %s", damage, seed).containsKey(damage.expected());
+    }
+  }
+
+  @Test
+  void aChangedReadIsNoticedAlthoughOnlyTheFinalReadsHaveSomeRecords() {
+    List<Event> events = clean();
+    events.replaceAll(event -> event instanceof Event.Read read && read.reader() != Reader.FINAL
+        ? read(read.reader(), 0, read.records().subList(0, RECORDS / 2))
+        : event);
+    for (int seed = 0; seed < 20; seed++) {
+      Verdict verdict = HistoryChecker.check(Damage.READ_ONCE_OTHERWISE.to(events::forEach, seed), Terms.USUAL);
+      assertThat(verdict.counts()).as("seed %s", seed).containsKey(Violation.Rule.READS_DIFFER);
     }
   }
 }
