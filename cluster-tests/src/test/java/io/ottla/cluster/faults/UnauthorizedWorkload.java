@@ -15,6 +15,9 @@ import java.util.function.BooleanSupplier;
  * just started, has lost its disk, or cannot reach the controllers.
  */
 final class UnauthorizedWorkload implements Workload {
+  /** Admission control rejects a write with this code before the broker authenticates it. */
+  private static final int OVERLOADED = 42902;
+
   private final WorkloadContext context;
   private final Http anonymous = new Http();
   private final AtomicLong denied = new AtomicLong();
@@ -35,7 +38,7 @@ final class UnauthorizedWorkload implements Workload {
     Duration timeout = context.run().options().requestTimeout();
     Result result = random.nextBoolean() ? http.get(url + "/records?offset=0", "*/*", timeout)
         : http.post(url, "application/json", "{\"records\":[{\"value\":\"unauthorized\"}]}", timeout);
-    if (result instanceof Result.Responded(Reply reply) && reply.status() != 503) {
+    if (result instanceof Result.Responded(Reply reply) && reply.status() != 503 && reply.errorCode() != OVERLOADED) {
       assertThat(reply.status()).as(reply.text()).isEqualTo(expected);
       denied.incrementAndGet();
     }
