@@ -5,6 +5,7 @@
 #   cluster-tests/fault-run.sh --workloads QUEUE --workers 20 --load 10   concentrate the load on one feature
 #   cluster-tests/fault-run.sh --mode ROLLING --rounds 2   restart the nodes one at a time; no request may fail
 #   cluster-tests/fault-run.sh --small-disks            give each node a small file system that fills up; requires root
+#   cluster-tests/fault-run.sh --flush-delay 5          add 5 ms to the flushes of all nodes, also during recovery
 #   OTTLA_BENCH_KEEP=1   keep the data, logs and history after a successful run too
 # The test is FaultInjectionIT in cluster-tests, and RunOptions lists all options.
 set -euo pipefail

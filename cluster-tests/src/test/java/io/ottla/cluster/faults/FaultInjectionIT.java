@@ -8,6 +8,7 @@ import io.ottla.cluster.history.HistoryFile;
 import io.ottla.cluster.history.Terms;
 import io.ottla.cluster.history.Verdict;
 import io.ottla.cluster.kit.ClusterHarness;
+import io.ottla.common.fault.NodeFaults;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -61,6 +62,7 @@ class FaultInjectionIT {
         "controlled.shutdown.max.wait.ms", "15000", "http.produce.timeout.ms", Long.toString(options.produceTimeoutMs))
         .forEach(cluster::with);
     cluster.withFlag("-Dreplica.balance.stable.ms=3000");
+    cluster.withFlag("-D" + NodeFaults.FLUSH_DELAY_PROPERTY + "=" + options.flushDelayMs);
     options.workloads().stream().flatMap(type -> Stream.of(type.getAnnotationsByType(Workload.Requires.class)))
         .forEach(required -> {
           Stream.of(required.settings()).map(one -> one.split("=", 2)).forEach(one -> cluster.with(one[0], one[1]));

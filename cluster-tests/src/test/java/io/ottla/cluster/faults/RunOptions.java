@@ -51,6 +51,8 @@ public final class RunOptions {
   Path upgradeFrom;
   @Option(names = "--small-disks", description = "Each node has a file system of its own, which DISK_FULL fills.")
   public boolean smallDisks;
+  @Option(names = "--flush-delay", description = "Delays the flushes of all nodes throughout, in milliseconds.")
+  long flushDelayMs;
   @Option(names = "--producers", description = "The HTTP producers.")
   public int producers = 6;
   @Option(names = "--readers", description = "The HTTP clients that read at random offsets.")
@@ -82,6 +84,12 @@ public final class RunOptions {
         .parseArgs(line.isBlank() ? new String[0] : line.strip().split("\\s+"));
     if (options.upgradeFrom != null && options.mode != Mode.ROLLING) {
       throw new IllegalArgumentException("--upgrade-from requires --mode ROLLING");
+    }
+    if (options.flushDelayMs < 0) {
+      throw new IllegalArgumentException("--flush-delay must not be negative");
+    }
+    if (options.flushDelayMs > 0 && options.upgradeFrom != null) {
+      throw new IllegalArgumentException("--flush-delay excludes --upgrade-from, because older nodes ignore the delay");
     }
     if (!options.workloads.isEmpty()) {
       options.workloads.addAll(options.kafka ? List.of("HTTP", "KAFKA") : List.of("HTTP"));

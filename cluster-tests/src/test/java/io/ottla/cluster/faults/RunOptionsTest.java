@@ -27,4 +27,12 @@ class RunOptionsTest {
   void anUnknownFaultIsRejectedWithTheValidNames() {
     assertThatThrownBy(() -> RunOptions.parse("--faults KILL,FLOOD").faults()).hasMessageContainingAll("FLOOD", "WIPE");
   }
+
+  @Test
+  void aFlushDelayThatWouldHaveNoEffectIsRejected() {
+    assertThat(RunOptions.parse("--flush-delay 5").flushDelayMs).isEqualTo(5);
+    assertThatThrownBy(() -> RunOptions.parse("--flush-delay=-1")).hasMessageContaining("negative");
+    assertThatThrownBy(() -> RunOptions.parse("--flush-delay 5 --mode ROLLING --upgrade-from old"))
+        .hasMessageContaining("older nodes");
+  }
 }

@@ -16,29 +16,43 @@ import org.slf4j.LoggerFactory;
  */
 public final class NodeFaults {
   /** The instance for nodes that were not started for a test. It does not allow any fault to be injected. */
-  public static final NodeFaults OFF = new NodeFaults(false);
+  public static final NodeFaults OFF = new NodeFaults(false, 0);
+  /**
+   * The system property with a delay of every flush, in milliseconds. It applies from start-up, so it includes the
+   * recovery, and it adds to the delay of the {@link StorageFaults}. It requires {@code faults.enabled}.
+   */
+  public static final String FLUSH_DELAY_PROPERTY = "ottla.test.flush.delay.ms";
   private static final Logger LOG = LoggerFactory.getLogger(NodeFaults.class);
 
   private static final long HUNG_CHECK_MS = 20;
 
   private final boolean enabled;
+  private final long flushDelayMs;
   private final AtomicInteger blockedWrites = new AtomicInteger();
   private volatile StorageFaults storage = StorageFaults.NONE;
   private volatile Map<String, CallFaults> calls = Map.of();
   private volatile ClockFault clock = ClockFault.NONE;
 
-  private NodeFaults(boolean enabled) {
+  private NodeFaults(boolean enabled, long flushDelayMs) {
     this.enabled = enabled;
+    this.flushDelayMs = flushDelayMs;
   }
 
   /** Returns an instance with no active faults. {@code enabled} is the value of {@code faults.enabled}. */
   public static NodeFaults of(boolean enabled) {
+    return of(enabled, Long.getLong(FLUSH_DELAY_PROPERTY, 0));
+  }
+
+  static NodeFaults of(boolean enabled, long flushDelayMs) {
     if (!enabled) {
       return OFF;
     }
     LOG.warn("event=faults_enabled remedy=\"any client that can reach the internal listener can make this node drop "
         + "records and requests; unless this is a test, restart the node without faults.enabled\"");
-    return new NodeFaults(true);
+    if (flushDelayMs > 0) {
+      LOG.warn("event=storage_faults flushDelayMs={}", flushDelayMs);
+    }
+    return new NodeFaults(true, flushDelayMs);
   }
 
   public boolean isEnabled() {
@@ -99,9 +113,9 @@ public final class NodeFaults {
 
   /** Delays or fails the flush that is about to run, according to the current storage faults. */
   public void beforeFlush() throws IOException {
-    StorageFaults now = storage;
-    if (now.forceDelayMs() > 0) {
-      pause(now.forceDelayMs());
+    long delayMs = flushDelayMs + storage.forceDelayMs();
+    if (delayMs > 0) {
+      pause(delayMs);
     }
     if (storage.failForces()) {
       throw new IOException("the device does not respond (injected fault)");
