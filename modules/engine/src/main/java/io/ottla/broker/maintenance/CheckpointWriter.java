@@ -123,7 +123,7 @@ public final class CheckpointWriter implements AutoCloseable {
   private void checkpointHighWatermarks(LogDir dir) {
     Map<TopicIdPartition, Long> now = new TreeMap<>();
     for (LocalReplica replica : replicas.get()) {
-      if (replica.dir() == dir && replica.serves()) {
+      if (replica.dir() == dir && (replica.serves() || hasIntactLog(replica))) {
         now.put(replica.id(), replica.highWatermark());
       }
     }
@@ -131,6 +131,11 @@ public final class CheckpointWriter implements AutoCloseable {
       dir.store().checkpointHighWatermarks(now);
       written.put(dir, now);
     }
+  }
+
+  /** A stopping broker closes its replicas before the last checkpoint, but their logs stay open. */
+  private static boolean hasIntactLog(LocalReplica replica) {
+    return !replica.log().hasFailed() && replica.dir().store().log(replica.id()).orElse(null) == replica.log();
   }
 
   /**
