@@ -230,7 +230,7 @@ class RestartOrderIT {
 
   private static boolean isRecoveryPointKnown(Node node, Cell cell) {
     try (Stream<String> lines = Files.lines(cell.replica(node).resolveSibling("recovery-point-checkpoint"))) {
-      return lines.anyMatch(line -> line.contains(cell.topicId.toString()));
+      return lines.anyMatch(line -> line.contains(cell.topicId.toString()) && !line.endsWith(" 0"));
     } catch (IOException e) {
       throw new UnansweredException("being replaced", e);
     }

@@ -155,6 +155,11 @@ public record NodeConfig(
       Durability durability,
       @Name("log.flush.interval.ms") @DefaultValue("1000") @Positive(message = COUNT)
       @Doc("The time in milliseconds between flushes if `durability=interval`.") int flushIntervalMs,
+      @Name("log.journal.bytes") @DefaultValue("1073741824")
+      @Min(value = 2_097_152, message = "must be between {value} and 2147483647")
+      @Doc("The size in bytes to which the journal of each log directory may grow if `durability=sync`. The journal "
+          + "stays smaller on a nearly full disk. A larger journal saves flushes, and takes longer to replay.")
+      int journalBytes,
       @Name("broker.heartbeat.interval.ms") @DefaultValue("750") @Positive(message = COUNT)
       @Doc("The time in milliseconds between a broker's heartbeats to the active controller.") int heartbeatMs,
       @Name("broker.session.timeout.ms") @DefaultValue("3000") @Positive(message = COUNT)

@@ -1,22 +1,22 @@
 package io.ottla.broker.log;
 
 import io.ottla.broker.log.LogSegments.LogTail;
-import io.ottla.broker.log.journal.JournalEntry;
+import io.ottla.broker.log.journal.CheckpointPolicy;
 import io.ottla.broker.log.journal.JournalHalf;
 import io.ottla.broker.log.journal.JournalHeader;
+import io.ottla.broker.log.journal.JournalScan;
 import io.ottla.broker.log.port.JournalFile;
 import io.ottla.broker.log.port.LogDirectory;
 import io.ottla.broker.log.port.StorageFullException;
 import io.ottla.broker.log.segment.LogView;
 import java.io.IOException;
-import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.Collection;
-import java.util.LinkedHashSet;
 import java.util.List;
-import java.util.Set;
+import java.util.Map;
 import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.LongSupplier;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -25,41 +25,35 @@ import org.jspecify.annotations.Nullable;
  * current <i>round</i> of entries; meanwhile, the next round is written to the second journal file. After a power
  * failure, {@link JournalReplay} restores the missing batches to the segments.
  *
- * <p>Invariant: segment bytes do not change while the journal holds a copy of them. A log therefore calls
+ * <p>Invariant: segment bytes do not change while the journal may replay a copy of them. A log therefore calls
  * {@link #forget} before it truncates a segment. This class is thread-safe.
  */
 final class Journal {
   static final List<String> FILES = List.of("journal-0", "journal-1");
-  /**
-   * The maximum size of the entries written between two checkpoints. Beyond this size, logs are flushed individually,
-   * which bounds the journal's use of disk space and bandwidth.
-   */
-  static final int MAX_ROUND_BYTES = 32 * 1024 * 1024;
-  private static final int WRITE_BYTES = 256 * 1024;
+  /** The size limit of a round until {@link #advanceCheckpoint} has measured the free disk space. */
+  static final int INITIAL_ROUND_BYTES = 1024 * 1024;
+  /** The largest commit after which the file is extended with zeros. Larger commits would use them up too quickly. */
+  private static final int SMALL_COMMIT_BYTES = 32 * 1024;
 
+  /** Guards the progress of the checkpoint. Acquired before {@link #lock}. */
   private final ReentrantLock checkpointing = new ReentrantLock();
   /** Guards {@link #current} and {@link #previous}. Held to create a file or write entries, never to flush entries. */
   private final ReentrantLock lock = new ReentrantLock();
   private final LogDirectory directory;
-  private final int maxRoundBytes;
+  private volatile int maxRoundBytes;
   private final LongSupplier salts;
+  private final List<JournalHalf> files;
   /** Whether both journal files exist and the log directory is marked as requiring them. */
   private boolean created;
-  private Round current;
+  private JournalRound current;
   /** The journal file that is not being appended to. Its set of logs is empty except during a checkpoint. */
-  private Round previous;
+  private JournalRound previous;
   private volatile @Nullable Throwable failure;
-
-  /**
-   * A journal file during one round, which is the period between two checkpoints.
-   *
-   * @param logs the logs for which the file may contain an entry
-   */
-  private record Round(long number, JournalHalf file, Set<LogSegments> logs) {
-    Round(long number, JournalHalf file) {
-      this(number, file, new LinkedHashSet<>());
-    }
-  }
+  /** The logs that the running checkpoint must flush, or null if none is running. */
+  private @Nullable List<LogSegments> checkpointLogs;
+  private int flushedLogs;
+  /** The age of the current round, as reported to {@link #advanceCheckpoint}. */
+  private long roundAgeMs;
 
   private record Copied(LogSegments log, LogView upTo) {}
 
@@ -72,8 +66,9 @@ final class Journal {
     this.directory = directory;
     this.salts = salts;
     this.maxRoundBytes = maxRoundBytes;
-    previous = new Round(0, new JournalHalf(directory, FILES.get(0)));
-    current = new Round(1, new JournalHalf(directory, FILES.get(1)));
+    files = FILES.stream().map(name -> new JournalHalf(directory, name)).toList();
+    previous = new JournalRound(0, files.getFirst());
+    current = new JournalRound(1, files.getLast());
   }
 
   /**
@@ -110,33 +105,24 @@ final class Journal {
 
   private void copy(Collection<PartitionLog> logs, List<Copied> copied, List<PartitionLog> notJournaled)
       throws IOException {
-    List<JournalEntry> unwritten = new ArrayList<>();
-    int bytes = 0;
+    int bytesBefore = current.file().entryBytes();
     for (PartitionLog log : logs) {
       LogTail tail = log.segments().tail();
-      if (tail != null && tail.isEmpty()) {
-        continue;
-      }
-      int availableBytes = maxRoundBytes - current.file().entryBytes() - bytes - JournalEntry.HEADER_BYTES;
-      ByteBuffer batches = tail == null ? null : tail.read(Math.min(availableBytes, JournalEntry.MAX_BATCH_BYTES));
-      if (tail == null || batches == null) {
+      if (tail == null || (tail.size() > 0 && !current.accepts(tail, maxRoundBytes))) {
         notJournaled.add(log);
-        continue;
-      }
-      createFiles();
-      // Register the log before the write, because a failed write may still leave the entry in the file.
-      current.logs().add(log.segments());
-      copied.add(new Copied(log.segments(), tail.view()));
-      unwritten.add(new JournalEntry(current.number(), log.incarnation(), tail.view().active().baseOffset(),
-          tail.position(), tail.view().logEndOffset(), current.file().salt(), current.file().flushedBytes(), batches));
-      bytes += unwritten.getLast().sizeInBytes();
-      if (bytes >= WRITE_BYTES) {
-        write(unwritten, bytes);
-        unwritten.clear();
-        bytes = 0;
+      } else if (tail.size() > 0) {
+        createFiles();
+        if (current.add(log.segments(), tail)) {
+          copied.add(new Copied(log.segments(), tail.view()));
+        } else {
+          notJournaled.add(log);
+        }
       }
     }
-    write(unwritten, bytes);
+    current.write();
+    if (!copied.isEmpty() && current.file().entryBytes() - bytesBefore <= SMALL_COMMIT_BYTES) {
+      current.file().preallocate(maxRoundBytes);
+    }
   }
 
   /**
@@ -172,91 +158,189 @@ final class Journal {
     }
   }
 
-  /** Truncates the journal files to their headers, which frees disk space and keeps the files valid. */
+  /**
+   * Truncates the journal files to their headers, which frees disk space and keeps the files valid. The older round
+   * goes first, because the newer round may cancel its entries.
+   */
   private static void truncateFiles(LogDirectory directory) throws IOException {
+    List<Map.Entry<String, Long>> rounds = new ArrayList<>();
     for (String name : FILES) {
       if (directory.hasJournal(name)) {
         try (JournalFile file = directory.openJournal(name)) {
           if (JournalHeader.readSalt(file).isPresent()) {
-            file.truncate(JournalHeader.BYTES);
-            file.flush();
+            rounds.add(Map.entry(name, JournalScan.of(file).round()));
           }
         }
       }
     }
-  }
-
-  private void write(List<JournalEntry> entries, int bytes) throws IOException {
-    if (bytes > 0) {
-      ByteBuffer out = ByteBuffer.allocate(bytes);
-      entries.forEach(entry -> entry.writeTo(out));
-      current.file().append(out.flip());
+    rounds.sort(Map.Entry.comparingByValue());
+    for (Map.Entry<String, Long> round : rounds) {
+      try (JournalFile file = directory.openJournal(round.getKey())) {
+        file.truncate(JournalHeader.BYTES);
+        file.flush();
+      }
     }
   }
 
   /**
-   * Discards the journal's current entries for the given log, by running a checkpoint if there are any. The log must
-   * already have published its truncated view, so that no new entry copies the bytes that it is about to remove.
+   * Flushes the log's segment and then durably cancels its entries, if it has any. The log must not be appended to
+   * meanwhile. Other logs are flushed only if the disk has no space for the cancellation.
    */
   void forget(LogSegments log) {
-    boolean held;
+    try {
+      if (holds(log)) {
+        requireUsable();
+        flushSegment(log);
+        if (!cancel(log)) {
+          checkpoint();
+        }
+      }
+    } catch (IOException e) {
+      throw failed("cannot cancel journal entries", e);
+    }
+    recordsDeleted();
+  }
+
+  private boolean holds(LogSegments log) {
+    return locked(() -> current.logs().contains(log) || previous.logs().contains(log));
+  }
+
+  /** The cancellation outlives the entries, because the rounds are cleared in order. */
+  private boolean cancel(LogSegments log) throws IOException {
+    JournalHalf file;
+    long writes;
     lock.lock();
     try {
-      held = current.logs().contains(log) || previous.logs().contains(log);
+      requireUsable();
+      if (!current.cancel(log)) {
+        return false;
+      }
+      current.logs().remove(log);
+      previous.logs().remove(log);
+      file = current.file();
+      writes = file.writes();
     } finally {
       lock.unlock();
     }
-    if (held) {
-      checkpoint();
-    }
+    file.flush(writes);
+    return true;
   }
 
-  /** Flushes the segments that have journal entries, and then discards those entries. */
+  /** Makes the next two checkpoints erase their files, which may have copies of deleted records. Never blocks. */
+  void recordsDeleted() {
+    files.forEach(JournalHalf::requestErase);
+  }
+
+  // ---- checkpoints
+
+  /** Flushes all segments that have journal entries, and then discards those entries. */
   void checkpoint() {
     checkpointing.lock();
     try {
       requireUsable();
-      Round ended = endRound();
-      if (ended != null) {
-        for (LogSegments log : ended.logs()) {
-          log.flushForJournal();
-        }
-        ended.file().clear(salts.getAsLong());
-        cleared(ended);
+      flushLogs(Integer.MAX_VALUE);
+      if (needsCheckpoint()) {
+        endRound();
+        flushLogs(Integer.MAX_VALUE);
       }
     } catch (IOException e) {
       throw failed("cannot checkpoint the journal", e);
-    } catch (LogFailedException e) {
-      failure = e; // keep the entries for replay at the next startup
-      throw e;
     } finally {
       checkpointing.unlock();
     }
   }
 
-  /**
-   * Switches to the other journal file and returns the previous one. If the current file has no entries, keeps it and
-   * returns null.
-   */
-  private @Nullable Round endRound() {
+  /** Implements {@link LogStore#advanceJournalCheckpoint}. */
+  boolean advanceCheckpoint(long elapsedMs, int maxJournalBytes) {
+    checkpointing.lock();
+    try {
+      requireUsable();
+      roundAgeMs += elapsedMs;
+      maxRoundBytes = CheckpointPolicy.maxRoundBytes(maxJournalBytes, directory.space(),
+          files.stream().mapToLong(JournalHalf::allocatedBytes).sum());
+      // The limit falls steadily while a disk fills, so a file is erased early only if it is far above the limit.
+      boolean oversized = files.stream().anyMatch(file -> file.allocatedBytes() / 2 > maxRoundBytes);
+      boolean empty = locked(() -> current.isEmpty());
+      if (empty && roundAgeMs >= CheckpointPolicy.IDLE_MS) {
+        files.stream().filter(file -> file.allocatedBytes() > 0).forEach(JournalHalf::requestErase);
+      }
+      if (checkpointLogs == null && (oversized
+          || (needsCheckpoint() && CheckpointPolicy.isDue(locked(() -> current.logs().size()), roundAgeMs, fill())))) {
+        endRound();
+      }
+      List<LogSegments> logs = checkpointLogs;
+      if (logs == null) {
+        return false;
+      }
+      flushLogs(oversized ? logs.size() : CheckpointPolicy.flushesDue(logs.size(), roundAgeMs, fill()));
+      return !logs.isEmpty();
+    } catch (IOException e) {
+      throw failed("cannot checkpoint the journal", e);
+    } finally {
+      checkpointing.unlock();
+    }
+  }
+
+  private boolean needsCheckpoint() {
+    return locked(() -> !current.isEmpty()) || files.stream().anyMatch(JournalHalf::awaitsErase);
+  }
+
+  private double fill() {
+    return locked(() -> current.fill(maxRoundBytes));
+  }
+
+  /** Starts a checkpoint by switching to the other file. No checkpoint may be running. */
+  private void endRound() {
     lock.lock();
     try {
-      Round ended = current;
-      if (ended.logs().isEmpty()) {
-        return null;
-      }
-      current = new Round(ended.number() + 1, previous.file());
+      JournalRound ended = current;
+      JournalRound next = ended.next(previous.file());
+      checkpointLogs = List.copyOf(ended.logs());
+      current = next;
       previous = ended;
-      return ended;
+      flushedLogs = 0;
+      roundAgeMs = 0;
     } finally {
       lock.unlock();
     }
   }
 
-  private void cleared(Round round) {
+  /** Continues a running checkpoint until {@code count} logs are flushed, and clears its file after the last log. */
+  private void flushLogs(int count) throws IOException {
+    List<LogSegments> logs = checkpointLogs;
+    if (logs == null) {
+      return;
+    }
+    int end = Math.clamp(count, flushedLogs, logs.size());
+    directory.concurrently(logs.subList(flushedLogs, end), this::flushSegment);
+    flushedLogs = end;
+    if (end == logs.size()) {
+      previous.file().clear(salts.getAsLong(), maxRoundBytes);
+      lock.lock();
+      try {
+        previous.logs().clear();
+      } finally {
+        lock.unlock();
+      }
+      checkpointLogs = null;
+    }
+  }
+
+  private void flushSegment(LogSegments log) {
+    try {
+      log.flushForJournal();
+    } catch (IOException e) {
+      throw failed("cannot flush " + log.id(), e);
+    } catch (LogFailedException e) {
+      failure = e; // keep the entries for replay at the next startup
+      throw e;
+    }
+  }
+
+  private <T> T locked(Supplier<T> query) {
     lock.lock();
     try {
-      round.logs().clear();
+      return query.get();
     } finally {
       lock.unlock();
     }

@@ -13,36 +13,58 @@ import io.ottla.broker.log.segment.UnflushedTail;
 import io.ottla.common.id.TopicIdPartition;
 import io.ottla.common.record.BatchFormat;
 import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.UUID;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.atomic.LongAdder;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
  * Replays the {@link Journal} before log recovery, to restore the batches that segments lost in a power failure. An
- * interrupted replay can safely be repeated. An instance is used once, by one thread.
+ * interrupted replay can safely be repeated. An instance is used once, and replays the logs concurrently.
  */
 final class JournalReplay implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(JournalReplay.class);
 
   private final List<JournalFile> files = new ArrayList<>();
-  /** The journal entries, by the random id (incarnation) of the log that they belong to. */
+  /** The entries that are not cancelled, oldest first, by the random id (incarnation) of their log. */
   private final Map<UUID, List<Found>> entries = new HashMap<>();
   private final List<String> corruptions = new ArrayList<>();
+  private final Map<TopicIdPartition, Long> endOffsets = new ConcurrentHashMap<>();
+  private final Map<TopicIdPartition, String> unflushed = new ConcurrentHashMap<>();
+  private final LongAdder restoredBytes = new LongAdder();
 
   /**
    * The result of a replay.
    *
    * @param corruptions descriptions of the journal files that are missing or corrupt
    * @param endOffsets the offset that each replica's log had reached according to its entries
+   * @param unflushed the segment file of each replica that the replay has left for log recovery to flush
    */
-  record Outcome(List<String> corruptions, Map<TopicIdPartition, Long> endOffsets) {
+  record Outcome(List<String> corruptions, Map<TopicIdPartition, Long> endOffsets,
+      Map<TopicIdPartition, String> unflushed) {
+    /** Flushes the replayed segments of the logs that recovery has not opened, before the journal is removed. */
+    void flushUnopened(LogDirectory directory, Collection<PartitionDirectory> unopened) throws IOException {
+      forEach(directory, unopened, replica -> {
+        String name = unflushed.get(replica.metadata().id());
+        if (name != null && replica.list().contains(name)) {
+          try (SegmentFile segment = replica.open(name)) {
+            segment.flush();
+          }
+          replica.flush();
+        }
+      });
+    }
+
     /** Returns the journal file corruptions, plus one for each recovered log that ends before its journal entries. */
     List<String> corruptionsAfter(List<RecoveryReport> recoveries) {
       List<String> all = new ArrayList<>(corruptions);
@@ -70,28 +92,53 @@ final class JournalReplay implements AutoCloseable {
       boolean failedBefore) throws IOException {
     try (JournalReplay journal = new JournalReplay()) {
       journal.read(directory);
-      Map<TopicIdPartition, Long> endOffsets = new HashMap<>();
-      for (PartitionDirectory replica : replicas) {
-        List<Found> all = journal.entries.get(replica.metadata().replicaIncarnation());
-        if (all == null) {
-          continue;
-        }
-        all.forEach(one -> endOffsets.merge(replica.metadata().id(), one.nextOffset(), Math::max));
-        try {
-          replay(replica, all, recoveryPoints.get(replica.metadata().id()), failedBefore);
-        } catch (StorageFullException e) {
-          throw new IOException("not enough disk space to restore acknowledged records from the journal; free some "
-              + "space and restart the broker",
-              e);
-        } catch (IOException e) {
-          if (!failedBefore) {
-            throw e;
-          }
-          // The directory has failed before, so the log is treated as corrupt anyway.
-          LOG.error("partition={} cannot be restored from the journal", replica.metadata().id(), e);
-        }
+      forEach(directory, replicas,
+          replica -> journal.replayLog(replica, recoveryPoints.get(replica.metadata().id()), failedBefore));
+      if (!journal.endOffsets.isEmpty()) {
+        LOG.info("event=journal_replayed directoryId={} partitions={} entries={} restoredBytes={}",
+            directory.directoryId(), journal.endOffsets.size(),
+            journal.entries.values().stream().mapToInt(List::size).sum(), journal.restoredBytes.sum());
       }
-      return new Outcome(journal.corruptions, endOffsets);
+      return new Outcome(journal.corruptions, journal.endOffsets, journal.unflushed);
+    }
+  }
+
+  private interface ReplicaTask {
+    void run(PartitionDirectory replica) throws IOException;
+  }
+
+  private static void forEach(LogDirectory directory, Collection<PartitionDirectory> replicas, ReplicaTask task)
+      throws IOException {
+    try {
+      directory.concurrently(replicas, replica -> {
+        try {
+          task.run(replica);
+        } catch (IOException e) {
+          throw new UncheckedIOException(e);
+        }
+      });
+    } catch (UncheckedIOException e) {
+      throw e.getCause();
+    }
+  }
+
+  private void replayLog(PartitionDirectory replica, long recoveryPoint, boolean failedBefore) throws IOException {
+    List<Found> all = entries.get(replica.metadata().replicaIncarnation());
+    if (all == null) {
+      return;
+    }
+    endOffsets.put(replica.metadata().id(), all.stream().mapToLong(Found::nextOffset).max().orElseThrow());
+    try {
+      replay(replica, all, recoveryPoint, failedBefore);
+    } catch (StorageFullException e) {
+      throw new IOException("not enough disk space to restore acknowledged records from the journal; free some "
+          + "space and restart the broker", e);
+    } catch (IOException e) {
+      if (!failedBefore) {
+        throw e;
+      }
+      // The directory has failed before, so the log is treated as corrupt anyway.
+      LOG.error("partition={} cannot be restored from the journal", replica.metadata().id(), e);
     }
   }
 
@@ -101,11 +148,12 @@ final class JournalReplay implements AutoCloseable {
    */
   private void read(LogDirectory directory) throws IOException {
     boolean required = directory.isJournalRequired();
+    List<JournalScan> scans = new ArrayList<>();
     for (String name : Journal.FILES) {
       if (directory.hasJournal(name)) {
         files.add(directory.openJournal(name));
         JournalScan scan = required ? JournalScan.of(files.getLast()) : JournalScan.ofFormat1(files.getLast());
-        scan.entries().forEach(one -> entries.computeIfAbsent(one.incarnation(), _ -> new ArrayList<>()).add(one));
+        scans.add(scan);
         if (scan.corruption() != null) {
           corruptions.add(name + " " + scan.corruption());
         }
@@ -113,23 +161,36 @@ final class JournalReplay implements AutoCloseable {
         corruptions.add(name + " is missing");
       }
     }
+    scans.sort(Comparator.comparingLong(JournalScan::round));
+    for (JournalScan scan : scans) {
+      for (Found entry : scan.entries()) {
+        if (entry.isCancellation()) {
+          entries.remove(entry.incarnation());
+        } else {
+          entries.computeIfAbsent(entry.incarnation(), _ -> new ArrayList<>()).add(entry);
+        }
+      }
+    }
   }
 
-  private static void replay(PartitionDirectory replica, List<Found> all, long recoveryPoint, boolean failedBefore)
+  private void replay(PartitionDirectory replica, List<Found> all, long recoveryPoint, boolean failedBefore)
       throws IOException {
     // Replay only the newest segment. Earlier segments were flushed when they were rolled, and may have been compacted
     // since.
     long active = all.stream().mapToLong(Found::segment).max().orElseThrow();
-    List<Found> due = all.stream().filter(one -> one.segment() == active && one.nextOffset() > recoveryPoint)
-        .sorted(Comparator.comparingLong(Found::round)).toList();
+    List<Found> due = all.stream().filter(one -> one.segment() == active && one.nextOffset() > recoveryPoint).toList();
     if (due.isEmpty() || !isRestorable(replica, due.getFirst())) {
       return;
     }
     try (SegmentFile segment = replica.open(SegmentNames.log(active))) {
-      UnflushedTail from = restore(replica, segment, due);
+      UnflushedTail from = restore(segment, due);
+      if (!failedBefore) {
+        unflushed.put(replica.metadata().id(), segment.name());
+        return;
+      }
       // After a failed fsync, the unwritten data is still readable from the page cache, but no later fsync writes it.
       // Recovery rewrites such data only in the logs that it opens, so rewrite it here.
-      if (from != null && failedBefore) {
+      if (from != null) {
         SegmentSwap.copyEnd(replica, segment, from, (int) segment.size());
       }
       segment.flush();
@@ -157,9 +218,7 @@ final class JournalReplay implements AutoCloseable {
    * Writes the entries' batches to the segment wherever its content differs. Returns the start of the first entry, or
    * null if the segment ends before that entry. {@link Outcome#corruptionsAfter} reports such a gap.
    */
-  private static @Nullable UnflushedTail restore(PartitionDirectory replica, SegmentFile segment,
-      List<Found> due)
-      throws IOException {
+  private @Nullable UnflushedTail restore(SegmentFile segment, List<Found> due) throws IOException {
     UnflushedTail from = null;
     long restored = 0;
     for (Found entry : due) {
@@ -179,8 +238,10 @@ final class JournalReplay implements AutoCloseable {
         restored += batches.remaining() - same;
       }
     }
-    LOG.info("event=journal_replayed partition={} entries={} restoredBytes={}", replica.metadata().id(), due.size(),
-        restored);
+    if (restored > 0) {
+      segment.flush(); // an entry can start below the recovery point, where recovery rewrites nothing
+      restoredBytes.add(restored);
+    }
     return from;
   }
 

@@ -266,10 +266,7 @@ public final class LogSegments {
     leaveJournal();
   }
 
-  /**
-   * Discards this log's journal entries. On return, the journal holds no batch of this log that was already durable or
-   * that is outside the published view.
-   */
+  /** Durably cancels this log's journal entries, so that replay cannot overwrite the batches that replace them. */
   void leaveJournal() {
     try {
       journal.forget(this);
@@ -316,6 +313,7 @@ public final class LogSegments {
     synchronized (stateLock) {
       view = after;
     }
+    journal.recordsDeleted();
     int gone = before.segments().length - after.segments().length;
     for (int i = 0; i < gone; i++) {
       retired.deleteConflicting(before.segments()[i], directory);
@@ -347,6 +345,7 @@ public final class LogSegments {
       view = before.replaced(at, group.old().size(), group.fresh());
     }
     group.old().forEach(retired::add);
+    journal.recordsDeleted();
     swaps++;
     return true;
   }
@@ -384,6 +383,7 @@ public final class LogSegments {
       return;
     }
     closed = true;
+    journal.recordsDeleted();
     limiter.close();
     IOException first = null;
     try {
@@ -438,29 +438,23 @@ public final class LogSegments {
    * @param position the byte position of the first such batch in the active segment
    */
   record LogTail(LogView view, int position) {
-    boolean isEmpty() {
-      return position == view.activeSize();
+    int size() {
+      return view.activeSize() - position;
     }
 
     /**
-     * Reads and validates the batches. Returns null if they exceed {@code maxBytes}, or are unreadable or corrupt. The
-     * caller then flushes the segment instead, which reports a failure of the file.
+     * Reads the batches into a buffer of their size, and validates them. Returns false if they are unreadable or
+     * corrupt. The caller then flushes the segment instead, which reports a failure of the file.
      */
-    @Nullable
-    ByteBuffer read(int maxBytes) {
-      int size = view.activeSize() - position;
-      if (size > maxBytes) {
-        return null;
-      }
-      ByteBuffer batches = ByteBuffer.allocate(size);
+    boolean readInto(ByteBuffer batches) {
       try {
-        if (view.active().file().read(batches, position) < size) {
-          return null;
+        if (view.active().file().read(batches, position) < size()) {
+          return false;
         }
         RecordBatches.verify(batches.flip());
-        return batches;
+        return true;
       } catch (IOException | MalformedBatchException e) {
-        return null;
+        return false;
       }
     }
   }

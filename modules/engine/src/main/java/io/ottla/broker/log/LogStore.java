@@ -11,12 +11,15 @@ import io.ottla.common.text.ChecksummedText;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.Collection;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalLong;
+import java.util.Set;
 import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.Consumer;
 import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -65,7 +68,7 @@ public final class LogStore implements AutoCloseable {
     this.directory = directory;
     this.defaults = defaults;
     this.tailPolicy = tailPolicy;
-    this.journal = new Journal(directory, Journal.MAX_ROUND_BYTES, salts);
+    this.journal = new Journal(directory, Journal.INITIAL_ROUND_BYTES, salts);
     this.margin = new FreeSpaceMargin(directory);
     this.highWatermarks = new OffsetCheckpoint(directory, "high-watermark-checkpoint", "high-watermarks");
     try {
@@ -129,6 +132,7 @@ public final class LogStore implements AutoCloseable {
       }
       List<String> corruptions = replay.corruptionsAfter(reports);
       recordCorruptions(corruptions);
+      replay.flushUnopened(directory, corrupt.values());
       // Use new journal files, because pages that a failed fsync left unwritten in the old files are never written.
       Journal.remove(directory);
       return new StartReport(cleanEpoch, reports, scan.setAside(), corruptions);
@@ -396,6 +400,37 @@ public final class LogStore implements AutoCloseable {
     return journal.flush(appended);
   }
 
+  /**
+   * Makes all earlier appends to the given logs durable, by flushing the journal and the segments with large appends
+   * concurrently. The callbacks run on the calling thread if one flush is enough, and otherwise on any thread.
+   *
+   * @param onJournaled receives the logs that the journal has made durable, without waiting for the other logs
+   * @param flushDirectly receives each other log, and must call {@link PartitionLog#flush}
+   */
+  public void commit(Collection<PartitionLog> appended, Consumer<List<PartitionLog>> onJournaled,
+      Consumer<PartitionLog> flushDirectly) {
+    FlushPlan plan = FlushPlan.of(appended);
+    Set<PartitionLog> rejected = new LinkedHashSet<>();
+    List<Runnable> flushes = new ArrayList<>();
+    if (!plan.journaled().isEmpty()) {
+      flushes.add(() -> {
+        rejected.addAll(flushTogether(plan.journaled()));
+        plan.journaled().removeAll(rejected);
+        if (!plan.journaled().isEmpty()) {
+          onJournaled.accept(plan.journaled());
+        }
+      });
+    }
+    plan.direct().forEach(log -> flushes.add(() -> flushDirectly.accept(log)));
+    directory.concurrently(flushes, Runnable::run);
+    directory.concurrently(rejected, flushDirectly);
+  }
+
+  /** See {@link LogDirectory#concurrently}. */
+  public <T> void concurrently(Collection<T> items, Consumer<T> task) {
+    directory.concurrently(items, task);
+  }
+
   /** Throws STORAGE_FULL while free disk space is below the minimum that {@link FreeSpaceMargin} requires. */
   public void requireSpaceForAppends() {
     try {
@@ -428,13 +463,29 @@ public final class LogStore implements AutoCloseable {
   }
 
   /**
-   * Flushes the segments whose batches are durable only in the journal, and writes the recovery points if any has
-   * changed. Should be called about once a second.
+   * Starts a checkpoint of the journal if one is due, and flushes the segments that are due in a running checkpoint.
+   * Should be called several times a second.
+   *
+   * @param elapsedMs the time since the previous call started
+   * @param maxJournalBytes the size limit of both journal files together
+   * @return whether recovery points may have advanced
+   */
+  public boolean advanceJournalCheckpoint(long elapsedMs, int maxJournalBytes) {
+    return journal.advanceCheckpoint(elapsedMs, maxJournalBytes);
+  }
+
+  /** Flushes all segments whose batches are durable only in the journal, and calls {@link #storeRecoveryPoints}. */
+  public void checkpointRecoveryPoints() {
+    journal.checkpoint();
+    storeRecoveryPoints();
+  }
+
+  /**
+   * Writes the recovery points if any has changed. Should be called about once a second.
    *
    * @throws OttlaException STORAGE_FULL if the disk is full; the old recovery points are kept
    */
-  public void checkpointRecoveryPoints() {
-    journal.checkpoint();
+  public void storeRecoveryPoints() {
     try {
       recoveryPoints.refresh(logs.values());
     } catch (StorageFullException e) {

@@ -101,6 +101,9 @@ public final class LogTruncation implements ReplicaLog.Truncation {
       return;
     }
     int position = (int) walk.position();
+    // A concurrent checkpoint flushes only what the published view contains. Without this flush, it could leave a gap
+    // before the entries that are not cancelled yet.
+    segments.flush();
     try {
       cleaned.limitRemovalHorizon(newEnd);
       lowerCheckpoints(newEnd);

@@ -1,6 +1,7 @@
 package io.ottla.broker.maintenance;
 
 import io.ottla.broker.log.LogFailedException;
+import io.ottla.broker.partition.GroupCommit;
 import io.ottla.broker.partition.LocalReplica;
 import io.ottla.broker.partition.LogDir;
 import io.ottla.common.config.Durability;
@@ -8,6 +9,7 @@ import io.ottla.common.config.NodeConfig.BrokerSettings;
 import io.ottla.common.error.OttlaException;
 import io.ottla.common.id.TopicIdPartition;
 import io.ottla.common.process.NodeThreads;
+import java.util.ArrayList;
 import java.util.Collection;
 import java.util.HashMap;
 import java.util.List;
@@ -23,9 +25,9 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Writes checkpoints about once a second, so that a restart is fast and its first reads are up to date. It stores the
- * recovery points (after emptying the journal), the high watermarks and the current time. With {@code interval}
- * durability, it also flushes the logs. A full log directory keeps its old checkpoints. Each log directory has its own
- * platform thread, and one more thread runs the periodic tasks.
+ * recovery points, the high watermarks and the current time. With {@code interval} durability, it also flushes the
+ * logs, and with {@code sync}, it runs a {@link JournalCheckpointer} for each log directory. A full log directory keeps
+ * its old checkpoints. Each log directory has its own platform thread, and one more thread runs the periodic tasks.
  */
 public final class CheckpointWriter implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(CheckpointWriter.class);
@@ -40,6 +42,7 @@ public final class CheckpointWriter implements AutoCloseable {
   private final Runnable periodicTasks;
   private final Consumer<Throwable> fatal;
   private final Map<LogDir, LoopThread> threads = new HashMap<>();
+  private final List<JournalCheckpointer> journals = new ArrayList<>();
   private final LoopThread periodic = new LoopThread(work -> NodeThreads.loop("ottla-periodic", work),
       this::runPeriodic);
   private final Map<LogDir, Map<TopicIdPartition, Long>> written = new ConcurrentHashMap<>();
@@ -63,11 +66,15 @@ public final class CheckpointWriter implements AutoCloseable {
     this.fatal = fatal;
     for (LogDir dir : dirs) {
       threads.put(dir, new LoopThread(work -> NodeThreads.loop("ottla-checkpoints " + dir, work), () -> run(dir)));
+      if (settings.durability().flushesBeforeAck()) {
+        journals.add(new JournalCheckpointer(dir, settings.journalBytes(), failures));
+      }
     }
   }
 
   public void start() {
     threads.values().forEach(LoopThread::start);
+    journals.forEach(JournalCheckpointer::start);
     periodic.start();
   }
 
@@ -75,7 +82,7 @@ public final class CheckpointWriter implements AutoCloseable {
     LoopThread thread = Objects.requireNonNull(threads.get(dir));
     while (thread.pause(periodMs)) {
       if (flushesLogs) {
-        replicas.get().stream().filter(replica -> replica.dir() == dir).forEach(LocalReplica::flush);
+        GroupCommit.flush(replicas.get().stream().filter(replica -> replica.dir() == dir).toList());
       }
       checkpoint(dir);
     }
@@ -103,7 +110,7 @@ public final class CheckpointWriter implements AutoCloseable {
     dir.measureSpace();
     try {
       if (dir.takeOffsetsMoved() || dir.isFull()) {
-        dir.store().checkpointRecoveryPoints(); // This comes first because it empties the journal even on a full disk.
+        dir.store().storeRecoveryPoints();
         checkpointHighWatermarks(dir);
       }
       forgetFailures(dir);
@@ -153,6 +160,7 @@ public final class CheckpointWriter implements AutoCloseable {
   @Override
   public void close() {
     periodic.close();
+    journals.forEach(JournalCheckpointer::close);
     threads.values().forEach(LoopThread::close);
   }
 }

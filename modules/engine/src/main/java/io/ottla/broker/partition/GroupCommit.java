@@ -7,11 +7,11 @@ import java.util.Collection;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Set;
+import java.util.Objects;
 
 /**
- * Implements group commit: makes the appends to several replicas durable with one flush per log directory, and
- * completes the requests that waited for the flush. May be called from any thread that is allowed to block.
+ * Implements group commit: makes the appends to several replicas durable with shared or concurrent flushes, and
+ * completes the requests that waited for them. The calling thread must be allowed to block, and hold no replica's lock.
  */
 public final class GroupCommit {
   private GroupCommit() {
@@ -19,13 +19,12 @@ public final class GroupCommit {
 
   /**
    * Flushes the given replicas. Called by the flush loop, the event loop and the fetchers. If acknowledgements do not
-   * wait for flushes, each replica is flushed separately, because flushes are then too rare to be shared.
+   * wait for flushes, the journal is not used, because flushes are then too rare to be shared.
    */
   public static void flush(Collection<LocalReplica> replicas) {
     Map<LogDir, List<LocalReplica>> byDir = new LinkedHashMap<>();
     for (LocalReplica replica : replicas) {
-      if (replica.context().flushBeforeAck() && replica.serves()
-          && replica.log().durableOffset() < replica.log().logEndOffset()) {
+      if (replica.serves() && replica.log().durableOffset() < replica.log().logEndOffset()) {
         byDir.computeIfAbsent(replica.dir(), _ -> new ArrayList<>()).add(replica);
       } else if (replica.context().flushBeforeAck()) {
         replica.onDurable();
@@ -37,28 +36,20 @@ public final class GroupCommit {
   }
 
   private static void flush(LogDir dir, List<LocalReplica> replicas) {
-    List<PartitionLog> logs = new ArrayList<>(replicas.size());
-    replicas.forEach(replica -> logs.add(replica.log()));
-    long startNanos = System.nanoTime();
-    Set<PartitionLog> left;
-    try {
-      left = Set.copyOf(dir.store().flushTogether(logs));
-    } catch (LogFailedException e) {
-      replicas.stream().filter(LocalReplica::serves).findFirst().ifPresent(any -> any.failed(e));
+    if (!replicas.getFirst().context().flushBeforeAck()) {
+      dir.store().concurrently(replicas, LocalReplica::flush);
       return;
     }
-    if (left.size() < logs.size()) {
-      replicas.getFirst().recordFlushTime(System.nanoTime() - startNanos);
-    }
-    for (LocalReplica replica : replicas) {
-      if (!left.contains(replica.log())) {
-        replica.onDurable();
-      }
-    }
-    for (LocalReplica replica : replicas) {
-      if (left.contains(replica.log())) {
-        replica.flush();
-      }
+    Map<PartitionLog, LocalReplica> byLog = LinkedHashMap.newLinkedHashMap(replicas.size());
+    replicas.forEach(replica -> byLog.put(replica.log(), replica));
+    long startNanos = System.nanoTime();
+    try {
+      dir.store().commit(byLog.keySet(), journaled -> {
+        replicas.getFirst().recordFlushTime(System.nanoTime() - startNanos);
+        journaled.forEach(log -> Objects.requireNonNull(byLog.get(log)).onDurable());
+      }, log -> Objects.requireNonNull(byLog.get(log)).flush());
+    } catch (LogFailedException e) {
+      replicas.stream().filter(LocalReplica::serves).findFirst().ifPresent(any -> any.failed(e));
     }
   }
 }

@@ -64,6 +64,9 @@ public final class NioLogDirectory implements LogDirectory {
    * text is part of the on-disk format.
    */
   private static final String JOURNAL_MARK = " (with a journal that only a newer version can replay:"
+      + " start version 0.4.0 or later and stop it cleanly)";
+  /** The mark of the versions up to 0.3.0, whose journals have no cancellations and no entries above 64 KiB. */
+  private static final String FORMAT_2_JOURNAL_MARK = " (with a journal that only a newer version can replay:"
       + " start that version and stop it cleanly)";
   private static final String PARTITION_METADATA = "partition.metadata";
   private static final String NEW_SUFFIX = ".new";
@@ -118,7 +121,7 @@ public final class NioLogDirectory implements LogDirectory {
         return new NioLogDirectory(root, lockChannel, maxOpenFiles, newDirectoryId);
       }
       requireSame(root, "cluster.id", clusterId, stored);
-      stored.computeIfPresent(BROKER_ID, (_, id) -> id.replace(JOURNAL_MARK, ""));
+      stored.computeIfPresent(BROKER_ID, (_, id) -> withoutJournalMark(id));
       requireSame(root, BROKER_ID, Integer.toString(brokerId), stored);
       return new NioLogDirectory(root, lockChannel, maxOpenFiles,
           UUID.fromString(Objects.requireNonNull(stored.get("directory.id"))));
@@ -404,13 +407,18 @@ public final class NioLogDirectory implements LogDirectory {
 
   @Override
   public boolean isJournalRequired() throws IOException {
-    return directoryMetadata().getOrDefault(BROKER_ID, "").endsWith(JOURNAL_MARK);
+    String id = directoryMetadata().getOrDefault(BROKER_ID, "");
+    return !id.equals(withoutJournalMark(id));
+  }
+
+  private static String withoutJournalMark(String brokerId) {
+    return brokerId.replace(JOURNAL_MARK, "").replace(FORMAT_2_JOURNAL_MARK, "");
   }
 
   @Override
   public void setJournalRequired(boolean required) throws IOException {
     SequencedMap<String, String> values = directoryMetadata();
-    values.computeIfPresent(BROKER_ID, (_, id) -> id.replace(JOURNAL_MARK, "") + (required ? JOURNAL_MARK : ""));
+    values.computeIfPresent(BROKER_ID, (_, id) -> withoutJournalMark(id) + (required ? JOURNAL_MARK : ""));
     if (required) { // an optional write, because the logs also work without a journal
       checkpoints.writeOptionalCheckpoint(DIRECTORY_METADATA, ChecksummedText.encode(values));
     } else {

@@ -88,6 +88,35 @@ final class JournalTest {
     assertThat(found(second)).containsExactly("c");
   }
 
+  @RepeatedTest(10)
+  void aDirectlyFlushedAppendAfterATruncationSurvives(RepetitionInfo run) {
+    commit(first, "a");
+    commit(first, "b");
+    first.truncation().truncateTo(1);
+    append(first, "c");
+    first.flush();
+    losePower(run);
+    assertThat(found(first)).containsExactly("a", "c");
+  }
+
+  /** The failed write leaves its second entry exactly where a cancellation and one more entry would end. */
+  @RepeatedTest(3)
+  void anEntryOfAPartialWriteDoesNotOutliveATruncation(RepetitionInfo run) {
+    PartitionLog third = create(2, 2);
+    commit(first, "a");
+    append(second, "x".repeat(100 + JournalEntry.HEADER_BYTES));
+    append(first, "b");
+    append(third, "y".repeat(2_000));
+    disk.setRoom(1_000);
+    assertThat(store.flushTogether(List.of(second, first, third))).hasSize(3);
+    disk.setRoom(Long.MAX_VALUE);
+    second.flush();
+    first.truncation().truncateTo(1);
+    commit(second, "x".repeat(100));
+    losePower(run);
+    assertThat(found(first)).containsExactly("a");
+  }
+
   /** The new log's segment has the name of the old one. */
   @RepeatedTest(3)
   void whatAResetDroppedDoesNotComeBack(RepetitionInfo run) {
@@ -103,6 +132,7 @@ final class JournalTest {
     commit(second, "x");
     commit(first, "a");
     first.truncation().truncateTo(0);
+    store.checkpointRecoveryPoints();
     commit(second, "y");
     store.checkpointRecoveryPoints();
     commit(second, "z");

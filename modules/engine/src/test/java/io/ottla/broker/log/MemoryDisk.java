@@ -21,6 +21,7 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.UUID;
 import java.util.function.Consumer;
+import java.util.function.ObjIntConsumer;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -52,6 +53,9 @@ public final class MemoryDisk implements LogDirectory {
   private boolean readsFail;
   private boolean forgetsNewFiles;
   private boolean writesFail;
+  private int flushes;
+  private int failingFlush = -1;
+  private volatile ObjIntConsumer<List<Runnable>> scheduler = (tasks, _) -> tasks.forEach(Runnable::run);
   private final UUID id;
 
   /** The disk of tests that need only one. */
@@ -111,6 +115,7 @@ public final class MemoryDisk implements LogDirectory {
    * it.
    */
   public synchronized void repair() {
+    failingFlush = -1;
     forcesToFailure = Integer.MAX_VALUE;
   }
 
@@ -192,6 +197,10 @@ public final class MemoryDisk implements LogDirectory {
     forcesJournal = false;
   }
 
+  synchronized void setForcesJournal(boolean forces) {
+    forcesJournal = forces;
+  }
+
   boolean forcesJournal() {
     return forcesJournal;
   }
@@ -225,7 +234,8 @@ public final class MemoryDisk implements LogDirectory {
       duringForce = null;
       action.run();
     }
-    if (forcesToFailure <= 0) {
+    flushes++;
+    if (forcesToFailure <= 0 || flushes == failingFlush) {
       throw new IOException("force failed");
     }
     forcesToFailure--;
@@ -233,7 +243,22 @@ public final class MemoryDisk implements LogDirectory {
 
   @Override
   public <T> void concurrently(Collection<T> items, int limit, Consumer<T> task) {
-    items.forEach(task);
+    scheduler.accept(items.stream().<Runnable>map(item -> () -> task.accept(item)).toList(), limit);
+  }
+
+  /** Replaces the scheduler, which gets the tasks and the limit of {@link #concurrently} and runs them in order. */
+  public void scheduleWith(ObjIntConsumer<List<Runnable>> newScheduler) {
+    scheduler = newScheduler;
+  }
+
+  /** Returns the number of flushes so far. Replacing a small file counts as one. */
+  public synchronized int flushes() {
+    return flushes;
+  }
+
+  /** Makes a single flush fail, after this many that succeed. */
+  synchronized void failOneFlushAfter(int successes) {
+    failingFlush = flushes + successes + 1;
   }
 
   @Override

@@ -8,7 +8,8 @@ import java.util.zip.CRC32C;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A redo record of the journal: a copy of one or more batches, and their position in a segment.
+ * A redo record of the journal: a copy of one or more batches, and their position in a segment. An entry without
+ * batches is a <i>cancellation</i>: replay ignores all earlier entries of its log.
  *
  * @param round a counter that increases at each switch between the two journal files, and so orders their entries
  * @param incarnation the random id of the replica's log
@@ -25,11 +26,8 @@ public record JournalEntry(long round, UUID incarnation, long segment, int posit
   /** The header size in the legacy format 1, which lacks {@code salt} and {@code flushedBytes}. */
   static final int FORMAT_1_HEADER_BYTES = 52;
   static final int SALT_POSITION = FORMAT_1_HEADER_BYTES;
-  /**
-   * The maximum size of an entry's batches. For more data, a flush takes about as long as the write, so copying it to
-   * the journal would save nothing.
-   */
-  public static final int MAX_BATCH_BYTES = 64 * 1024;
+  /** The maximum size of an entry's batches. Larger writes are limited by the disk's throughput, not by flushes. */
+  public static final int MAX_BATCH_BYTES = 256 * 1024;
   private static final int CRC_BYTES = Integer.BYTES;
 
   public int sizeInBytes() {
@@ -37,10 +35,16 @@ public record JournalEntry(long round, UUID incarnation, long segment, int posit
   }
 
   public void writeTo(ByteBuffer out) {
+    out.put(out.position() + HEADER_BYTES, batches, batches.position(), batches.remaining());
+    writeHeaderTo(out);
+  }
+
+  /** Like {@link #writeTo}, if the batches are already in their place in {@code out}. */
+  public void writeHeaderTo(ByteBuffer out) {
     int start = out.position();
     out.putInt(0).putInt(batches.remaining()).putLong(round).putLong(incarnation.getMostSignificantBits())
         .putLong(incarnation.getLeastSignificantBits()).putLong(segment).putInt(position).putLong(nextOffset)
-        .putLong(salt).putInt(flushedBytes).put(batches.duplicate());
+        .putLong(salt).putInt(flushedBytes).position(start + sizeInBytes());
     out.putInt(start, crc(out.slice(start, sizeInBytes())));
   }
 
@@ -51,8 +55,8 @@ public record JournalEntry(long round, UUID incarnation, long segment, int posit
    */
   static @Nullable JournalEntry read(JournalFile file, long at, int headerBytes) throws IOException {
     ByteBuffer header = ByteBuffer.allocate(headerBytes);
-    int length = file.read(header, at) < headerBytes ? 0 : header.getInt(CRC_BYTES);
-    if (length <= 0 || length > MAX_BATCH_BYTES) {
+    int length = file.read(header, at) < headerBytes ? -1 : header.getInt(CRC_BYTES);
+    if (length < 0 || length > MAX_BATCH_BYTES) {
       return null;
     }
     ByteBuffer whole = ByteBuffer.allocate(headerBytes + length);

@@ -6,6 +6,7 @@ import io.ottla.broker.log.port.StorageFullException;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.Objects;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.locks.ReentrantLock;
 import org.jspecify.annotations.Nullable;
 
@@ -15,6 +16,9 @@ import org.jspecify.annotations.Nullable;
  * as much. One thread at a time may modify the file; any thread may flush it.
  */
 public final class JournalHalf {
+  private static final int SPARE_BYTES = 256 * 1024;
+  private static final ByteBuffer ZEROS = ByteBuffer.allocate(SPARE_BYTES).asReadOnlyBuffer();
+
   private final LogDirectory directory;
   private final String name;
   /**
@@ -24,6 +28,9 @@ public final class JournalHalf {
   private final ReentrantLock flushLock = new ReentrantLock(true);
   private volatile @Nullable JournalFile file;
   private volatile int size = JournalHeader.BYTES;
+  /** The length of the file, which includes stale entries and zeros after {@link #size}. */
+  private volatile int length = JournalHeader.BYTES;
+  private final AtomicBoolean eraseRequested = new AtomicBoolean();
   private volatile int flushedBytes;
   private volatile long salt;
   private volatile long writes;
@@ -59,6 +66,20 @@ public final class JournalHalf {
     return size - JournalHeader.BYTES;
   }
 
+  /** Returns the disk space that the file uses after its header. */
+  public int allocatedBytes() {
+    return length - JournalHeader.BYTES;
+  }
+
+  /** Makes the next {@link #clear} remove the file's content instead of keeping it to be overwritten. Thread-safe. */
+  public void requestErase() {
+    eraseRequested.set(true);
+  }
+
+  public boolean awaitsErase() {
+    return eraseRequested.get() && allocatedBytes() > 0;
+  }
+
   /**
    * Returns the random number stored in the file header and in each new entry. It changes when the file is cleared for
    * reuse, so that recovery can tell current entries from stale ones.
@@ -77,13 +98,27 @@ public final class JournalHalf {
     return writes;
   }
 
-  /** Appends entries. If the disk has no space for all of them, the next append overwrites the partial write. */
+  /** Appends entries. If the disk has no space for all of them, the file must be cleared before the next append. */
   @SuppressWarnings("NonAtomicVolatileUpdate") // only one thread at a time appends
   public void append(ByteBuffer entries) throws IOException {
     int bytes = entries.remaining();
     opened().write(entries, size);
     size += bytes;
+    length = Math.max(length, size);
     writes++;
+  }
+
+  /** Extends a file that has no spare space with zeros, so that the next flushes do not change its length. */
+  public void preallocate(int maxBytes) throws IOException {
+    int bytes = Math.min(Math.min(size, SPARE_BYTES), maxBytes - entryBytes());
+    if (length == size && bytes > 0) {
+      try {
+        opened().write(ZEROS.slice(0, bytes), size);
+        length = size + bytes;
+      } catch (StorageFullException e) {
+        requestErase();
+      }
+    }
   }
 
   /** Blocks until the first {@code wanted} writes are durable. Waiting threads share one flush (group commit). */
@@ -119,17 +154,30 @@ public final class JournalHalf {
 
   /**
    * Durably invalidates all entries by writing a new salt (the random number that entries must match) to the header.
+   * Then frees the space that exceeds {@code maxBytes} or that a similar round would not need.
    */
-  public void clear(long nextSalt) throws IOException {
+  public void clear(long nextSalt, int maxBytes) throws IOException {
+    boolean erase = eraseRequested.getAndSet(false);
+    int keptBytes = erase ? 0 : (int) Math.min(maxBytes, 2L * entryBytes() + SPARE_BYTES);
     try {
       writeHeader(nextSalt);
     } catch (StorageFullException e) {
       // Copy-on-write file systems need free space to overwrite. Truncate instead: without the old entries, the old
       // salt is safe to reuse.
-      opened().truncate(JournalHeader.BYTES);
+      truncate(0);
     }
     size = JournalHeader.BYTES;
     flush(Long.MAX_VALUE);
+    // The new salt must be durable first. Otherwise, a crash could keep an entry and lose its cancellation.
+    if (erase || keptBytes < allocatedBytes()) {
+      truncate(keptBytes);
+      flush(Long.MAX_VALUE);
+    }
+  }
+
+  private void truncate(int keptBytes) throws IOException {
+    length = JournalHeader.BYTES + keptBytes;
+    opened().truncate(length);
   }
 
   public void close() throws IOException {

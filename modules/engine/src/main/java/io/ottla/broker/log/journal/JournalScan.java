@@ -20,12 +20,16 @@ import org.jspecify.annotations.Nullable;
 public record JournalScan(List<Found> entries, @Nullable String corruption) {
   private static final int SEARCH_BYTES = 64 * 1024;
 
-  /** An entry without its batches, which are read again when needed because a file can hold 32 MiB of them. */
+  /** An entry without its batches, which are read again when needed because a file can exceed the heap. */
   public record Found(JournalFile file, long at, int headerBytes, long end, long round, UUID incarnation, long segment,
       int position, long nextOffset) {
     private Found(JournalFile file, long at, int headerBytes, JournalEntry entry) {
       this(file, at, headerBytes, at + headerBytes + entry.batches().remaining(), entry.round(), entry.incarnation(),
           entry.segment(), entry.position(), entry.nextOffset());
+    }
+
+    public boolean isCancellation() {
+      return end == at + headerBytes;
     }
 
     public ByteBuffer batches() throws IOException {
@@ -35,6 +39,11 @@ public record JournalScan(List<Found> entries, @Nullable String corruption) {
       }
       return entry.batches();
     }
+  }
+
+  /** Returns the round of the file's entries, or -1 if it has none. */
+  public long round() {
+    return entries.isEmpty() ? -1 : entries.getFirst().round();
   }
 
   public static JournalScan of(JournalFile file) throws IOException {
