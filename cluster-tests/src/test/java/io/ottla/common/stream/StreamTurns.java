@@ -2,6 +2,7 @@ package io.ottla.common.stream;
 
 import io.ottla.common.http.PeerResponse;
 import io.ottla.common.memory.HeldMemory;
+import io.ottla.common.wire.replica.ReplicaCalls;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.concurrent.CompletableFuture;
@@ -13,7 +14,8 @@ import org.jspecify.annotations.Nullable;
  */
 public final class StreamTurns {
   private static final int BUFFER_BYTES = 64 * 1024;
-  private static final int KIND = 1;
+  /** A request type with a fixed deadline, because the simulator checks each timeout only once. */
+  private static final int KIND = ReplicaCalls.APPEND;
 
   private final SendQueue requests = new SendQueue(1 << 20);
   private final SendQueue answers = new SendQueue(1 << 20);

@@ -32,6 +32,10 @@ public final class FrameReader {
      */
     byte @Nullable [] begin(int kind, long id, int length) throws IOException;
 
+    /** Called when bytes of a message have arrived that do not complete it. */
+    default void progress(long id) {
+    }
+
     /** Called when a message that was not discarded is complete. */
     void whole(int kind, long id, byte[] body);
   }
@@ -80,6 +84,9 @@ public final class FrameReader {
       }
       message.filled += part;
       left -= part;
+      if (part > 0 && message.filled < message.length) {
+        receiver.progress(message.id);
+      }
       if (left > 0) {
         return;
       }

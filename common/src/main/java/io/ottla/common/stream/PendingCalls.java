@@ -4,6 +4,7 @@ import io.ottla.common.error.OttlaException;
 import io.ottla.common.http.PeerException;
 import io.ottla.common.http.PeerResponse;
 import io.ottla.common.memory.HeldMemory;
+import io.ottla.common.wire.replica.ReplicaCalls;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
@@ -33,7 +34,8 @@ public final class PendingCalls implements FrameReader.Receiver {
   private long heardMs;
   private boolean closed;
 
-  private record Call(long id, Message message, long startMs, long deadlineMs, HeldMemory memory,
+  /** @param startMs the time from which the timeout counts */
+  private record Call(long id, int kind, Message message, long startMs, long timeoutMs, HeldMemory memory,
       CompletableFuture<PeerResponse> response) {}
 
   /** {@code peer} is the peer's address, for error messages. */
@@ -58,7 +60,7 @@ public final class PendingCalls implements FrameReader.Receiver {
         return null;
       }
       long id = ++lastId;
-      call = new Call(id, new Message(kind, id, () -> {}, body), nowMs, nowMs + timeoutMs, memory,
+      call = new Call(id, kind, new Message(kind, id, () -> {}, body), nowMs, timeoutMs, memory,
           new CompletableFuture<>());
       calls.put(id, call);
     }
@@ -109,6 +111,14 @@ public final class PendingCalls implements FrameReader.Receiver {
   }
 
   @Override
+  public synchronized void progress(long id) {
+    Call call = calls.get(id);
+    if (call != null && heardMs > call.startMs && ReplicaCalls.timesOutOnSilence(call.kind)) {
+      calls.put(id, new Call(id, call.kind, call.message, heardMs, call.timeoutMs, call.memory, call.response));
+    }
+  }
+
+  @Override
   public void whole(int kind, long id, byte[] body) {
     Call call = remove(id);
     if (call != null) {
@@ -129,7 +139,7 @@ public final class PendingCalls implements FrameReader.Receiver {
     List<Call> late = new ArrayList<>();
     synchronized (this) {
       for (Call call : calls.values()) {
-        if (call.deadlineMs <= nowMs) {
+        if (call.startMs + call.timeoutMs <= nowMs) {
           late.add(call);
           closed |= heardMs <= call.startMs;
         }

@@ -6,6 +6,7 @@ import io.ottla.common.http.PeerException;
 import io.ottla.common.http.PeerResponse;
 import io.ottla.common.memory.HeldMemory;
 import io.ottla.common.stream.ClientConnection.NoStreamException;
+import io.ottla.common.wire.replica.ReplicaCalls;
 import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
@@ -58,7 +59,7 @@ public final class StreamClient {
 
   /** Sends a request whose body depends on what the peer supports. */
   public CompletableFuture<PeerResponse> call(int kind, Duration timeout, HeldMemory memory, Body body) {
-    return faults.isEnabled() ? faulty(() -> send(kind, timeout, memory, body), timeout)
+    return faults.isEnabled() ? faulty(kind, () -> send(kind, timeout, memory, body), timeout)
         : send(kind, timeout, memory, body);
   }
 
@@ -71,10 +72,15 @@ public final class StreamClient {
   }
 
   /** Delays or drops the request or its response as the injected faults specify. Delays count toward the timeout. */
-  private CompletableFuture<PeerResponse> faulty(Supplier<CompletableFuture<PeerResponse>> call, Duration timeout) {
+  private CompletableFuture<PeerResponse> faulty(int kind, Supplier<CompletableFuture<PeerResponse>> call,
+      Duration timeout) {
     String peer = host + ":" + port;
     CompletableFuture<PeerResponse> response = new CompletableFuture<>();
     CallFaults there = faults.callsTo(peer);
+    long deadlineMs = loop.nowMs() + timeout.toMillis();
+    if (!ReplicaCalls.timesOutOnSilence(kind) || there.dropRequests() || there.delayRequestsMs() > 0) {
+      expireAt(deadlineMs, response);
+    }
     if (!there.dropRequests()) {
       after(there.delayRequestsMs(), () -> call.get().whenComplete((value, failure) -> {
         CallFaults back = faults.callsTo(peer);
@@ -83,12 +89,17 @@ public final class StreamClient {
         } else if (!back.dropAnswers()) {
           after(back.delayAnswersMs(), () -> response.complete(value));
         }
+        expireAt(deadlineMs, response);
       }));
     }
-    return response.orTimeout(timeout.toMillis(), TimeUnit.MILLISECONDS).exceptionallyCompose(
+    return response.exceptionallyCompose(
         failure -> CompletableFuture.failedFuture(failure instanceof TimeoutException
             ? PeerException.noResponse(peer + " did not respond in time", failure)
             : failure));
+  }
+
+  private void expireAt(long deadlineMs, CompletableFuture<PeerResponse> response) {
+    var _ = response.orTimeout(deadlineMs - loop.nowMs(), TimeUnit.MILLISECONDS);
   }
 
   private static void after(long delayMs, Runnable action) {

@@ -8,6 +8,7 @@ import io.ottla.common.http.PeerResponse;
 import io.ottla.common.memory.HeldMemory;
 import io.ottla.common.memory.MemoryBudget;
 import io.ottla.common.memory.MemoryUse;
+import io.ottla.common.wire.replica.ReplicaCalls;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.Objects;
@@ -39,6 +40,43 @@ class PendingCallsTest {
   private static boolean maySent(CompletableFuture<PeerResponse> call) {
     assertThat(call).isCompletedExceptionally();
     return ((PeerException) call.exceptionNow()).mayHaveBeenSent();
+  }
+
+  /** Receives one frame of a response of ten frames every 60 ms, for a request with a timeout of 100 ms. */
+  private CompletableFuture<PeerResponse> receiveSlowly(int kind, int frames) throws IOException {
+    CompletableFuture<PeerResponse> call =
+        Objects.requireNonNull(calls.call(kind, 0, 100, HeldMemory.unlimited(), ByteBuffer.allocate(1)));
+    send();
+    Message response = new Message(PendingCalls.DONE, 1, () -> {}, ByteBuffer.allocate(10));
+    FrameReader reader = new FrameReader(calls);
+    for (int frame = 1; frame <= frames; frame++) {
+      ByteBuffer bytes = ByteBuffer.allocate(FrameReader.HEADER_BYTES + 1);
+      response.writeFrame(bytes);
+      calls.expire(60L * frame);
+      calls.heard(60L * frame);
+      reader.read(bytes.flip());
+    }
+    return call;
+  }
+
+  @Test
+  void aFetchOutlastsItsTimeoutWhileItsResponseArrives() throws IOException {
+    assertThat(receiveSlowly(ReplicaCalls.FETCH, 10)).isCompleted();
+  }
+
+  @Test
+  void aForwardedReadKeepsItsDeadline() throws IOException {
+    assertThat(receiveSlowly(ReplicaCalls.READ, 10)).isCompletedExceptionally();
+  }
+
+  @Test
+  void silenceWithinAFetchResponseFailsTheFetchAndRetiresTheConnection() throws IOException {
+    CompletableFuture<PeerResponse> call = receiveSlowly(ReplicaCalls.FETCH, 5);
+    calls.expire(399);
+    assertThat(call).isNotDone();
+    calls.expire(400);
+    assertThat(maySent(call)).isTrue();
+    assertThat(calls.isDrained()).isTrue();
   }
 
   @Test

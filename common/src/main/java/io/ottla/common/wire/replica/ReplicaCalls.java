@@ -35,6 +35,14 @@ public final class ReplicaCalls {
   private ReplicaCalls() {
   }
 
+  /**
+   * Returns whether the timeout of a request type starts again with each part of the response. No client waits for a
+   * fetch, and a retry would only transfer the same records again.
+   */
+  public static boolean timesOutOnSilence(int kind) {
+    return kind == FETCH;
+  }
+
   /** Returns the HTTP path of a request type, for older brokers that send each message as a separate HTTP request. */
   public static String httpPath(int kind) {
     return switch (kind) {

@@ -35,6 +35,8 @@ import org.jspecify.annotations.Nullable;
  */
 final class FetchSession {
   private static final long REFRESH_MS = 30_000;
+  /** After reading for this time, the leader responds with the records that it has, before the follower gives up. */
+  private static final long MAX_READ_MS = 500;
 
   private final HostedPartitions partitions;
   private final MonotonicClock clock;
@@ -249,13 +251,14 @@ final class FetchSession {
     int bytes = 0;
     int copyLimit = copyLimit(request);
     int copyBytes = 0;
+    long readUntilMs = clock.millis() + MAX_READ_MS;
     List<Sent> withRecords = new ArrayList<>();
     for (PartitionResult result : inRotation(request.brokerId(), results)) {
       FetchRequest.Partition requested = result.requested();
       FetchedPartition part = result.part();
       Partition hosted = part.error() == null ? hosted(requested) : null;
       int left = result.throttled() ? Math.min(limit - bytes, copyLimit - copyBytes) : limit - bytes;
-      if (hosted != null && left > 0) {
+      if (hosted != null && left > 0 && (bytes == 0 || clock.millis() < readUntilMs)) {
         long upTo = result.throttled() ? Objects.requireNonNull(requested.copyEnd()) : Long.MAX_VALUE;
         part = hosted.withRecords(part, requested.fetchOffset(), upTo, Math.min(left, requested.maxBytes()),
             abortAboveBytes - bytes);

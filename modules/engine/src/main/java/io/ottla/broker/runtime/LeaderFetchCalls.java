@@ -16,6 +16,10 @@ public interface LeaderFetchCalls {
    */
   record Reply(FetchResponse header, ByteBuffer batches) {}
 
-  /** Sends a fetch request. The future fails without a valid response; cancelling it abandons the request. */
+  /**
+   * Sends a fetch request. The future fails without a valid response; cancelling it abandons the request.
+   *
+   * @param timeout how long to wait for the first and for each further part of the response
+   */
   CompletableFuture<Reply> fetch(Endpoint leader, FetchRequest request, Duration timeout);
 }
