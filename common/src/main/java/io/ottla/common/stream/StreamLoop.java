@@ -13,8 +13,10 @@ import java.nio.channels.CancelledKeyException;
 import java.nio.channels.SelectionKey;
 import java.nio.channels.Selector;
 import java.nio.channels.SocketChannel;
+import java.util.ArrayDeque;
 import java.util.HashSet;
 import java.util.Map;
+import java.util.Queue;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ScheduledExecutorService;
@@ -22,8 +24,9 @@ import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The selector thread for all streams between this node and its peers. It reads the sockets, enforces deadlines and
- * drives the {@link EventLoop}. Thread-safe.
+ * The selector thread for the streams between this node and its peers. It reads the sockets, enforces deadlines and
+ * drives the {@link EventLoop}. Further loops, which start on demand, read the {@link #dedicated} connections.
+ * Thread-safe.
  */
 public final class StreamLoop implements AutoCloseable {
   private static final ScheduledExecutorService WATCHDOG = NodeThreads.timer("ottla-stream-watchdog");
@@ -31,10 +34,16 @@ public final class StreamLoop implements AutoCloseable {
   /** Shorter than the server's idle timeout, so that no request uses a connection that the server is about to close. */
   private static final long IDLE_MS = 60_000;
   private static final int READ_BUFFER_BYTES = 64 * 1024;
+  private static final int MAX_READERS = Math.clamp(Runtime.getRuntime().availableProcessors() / 2, 1, 16);
 
   private final NodeFaults faults;
   private final NodeCredentials credentials;
-  private final RecoveryFence fence = new RecoveryFence();
+  private final RecoveryFence fence;
+  /** The loop for whose dedicated connections this loop was started, or null. */
+  private final @Nullable StreamLoop parent;
+  private final Map<Dedicated, StreamClient> dedicated = new ConcurrentHashMap<>();
+  /** The loops that read the dedicated connections, in round-robin order. Guarded by {@code this}. */
+  private final Queue<StreamLoop> readers = new ArrayDeque<>();
   private final Selector selector;
   private final Map<Endpoint, StreamClient> clients = new ConcurrentHashMap<>();
   private final Set<Connection> connections = ConcurrentHashMap.newKeySet();
@@ -45,8 +54,16 @@ public final class StreamLoop implements AutoCloseable {
   private @Nullable HttpCalls http;
   private volatile boolean closed;
 
+  private record Dedicated(Endpoint peer, int number) {}
+
   /** Creates the loop and starts its thread. */
   public StreamLoop(NodeFaults faults, NodeCredentials credentials) {
+    this(faults, credentials, null);
+  }
+
+  private StreamLoop(NodeFaults faults, NodeCredentials credentials, @Nullable StreamLoop parent) {
+    this.parent = parent;
+    this.fence = parent == null ? new RecoveryFence() : parent.fence;
     this.credentials = credentials;
     this.faults = faults;
     try {
@@ -58,7 +75,7 @@ public final class StreamLoop implements AutoCloseable {
   }
 
   private void startThread() {
-    NodeThreads.start("ottla-stream", this::run);
+    NodeThreads.start(parent == null ? "ottla-stream" : "ottla-stream-reader", this::run);
   }
 
   private final class Threads implements EventLoop.Driver {
@@ -89,7 +106,11 @@ public final class StreamLoop implements AutoCloseable {
   }
 
   /** Returns the HTTP fallback for peers without stream support, which is created on first use. */
-  synchronized HttpCalls http() {
+  HttpCalls http() {
+    return parent == null ? ownHttp() : parent.http();
+  }
+
+  private synchronized HttpCalls ownHttp() {
     HttpCalls calls = http;
     if (calls == null) {
       calls = new HttpCalls(credentials, fence);
@@ -100,6 +121,24 @@ public final class StreamLoop implements AutoCloseable {
 
   public StreamClient to(Endpoint peer) {
     return clients.computeIfAbsent(peer, at -> new StreamClient(this, faults, at.host(), at.port()));
+  }
+
+  /**
+   * Returns the client of a further connection to a peer, one for each number. Another thread reads and decrypts its
+   * responses, so large responses do not delay the event loop.
+   */
+  public StreamClient dedicated(Endpoint peer, int number) {
+    return dedicated.computeIfAbsent(new Dedicated(peer, number),
+        _ -> new StreamClient(nextReader(), faults, peer.host(), peer.port()));
+  }
+
+  private synchronized StreamLoop nextReader() {
+    if (closed) {
+      return this; // rejects all requests
+    }
+    StreamLoop next = readers.size() < MAX_READERS ? new StreamLoop(faults, credentials, this) : readers.remove();
+    readers.add(next);
+    return next;
   }
 
   long nowMs() {
@@ -211,6 +250,7 @@ public final class StreamLoop implements AutoCloseable {
     selector.wakeup();
     connections.forEach(one -> one.close(null));
     synchronized (this) {
+      readers.forEach(StreamLoop::close);
       if (http != null) {
         http.close();
       }

@@ -92,6 +92,21 @@ class StreamTest {
   }
 
   @Test
+  void aDedicatedConnectionIsReadByAnotherThreadAndClosedWithTheLoop() {
+    Endpoint peer = new Endpoint("INTERNAL", "127.0.0.1", server.port());
+    StreamClient dedicated = loop.dedicated(peer, 1);
+    assertThat(dedicated).isSameAs(loop.dedicated(peer, 1)).isNotSameAs(loop.dedicated(peer, 2));
+    CompletableFuture<String> reader = dedicated.call(WAIT, PATIENCE, HeldMemory.unlimited(), ByteBuffer.allocate(1))
+        .thenApply(_ -> Thread.currentThread().getName());
+    released.countDown();
+    assertThat(reader.join()).startsWith("ottla-stream-reader");
+
+    loop.close();
+    assertThat(dedicated.call(ECHO, PATIENCE, HeldMemory.unlimited(), ByteBuffer.allocate(1)))
+        .isCompletedExceptionally();
+  }
+
+  @Test
   void manyCallsLargeAndSmallShareAConnection() {
     CompletableFuture<PeerResponse> waiting = call(WAIT, 5);
     List<CompletableFuture<PeerResponse>> calls = new ArrayList<>();
