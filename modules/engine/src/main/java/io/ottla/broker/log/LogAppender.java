@@ -147,6 +147,52 @@ public final class LogAppender implements ReplicaLog.Appender {
     return write(batches, sent.check(end, lastEpoch, epochs.entries()), TimestampRules.NONE);
   }
 
+  /** Predicts whether a producer's batch will start a new segment. Never blocks, and any thread may call it. */
+  public boolean isRollDue(ByteBuffer batch) {
+    return segments.write().mayRollBefore(batch);
+  }
+
+  /** Rolls the segment that {@link #isRollDue} predicts, so that the append of the batch needs no flush of its own. */
+  public void rollIfDue(ByteBuffer batch) {
+    segments.checkUsable();
+    LogView before = segments.view();
+    PendingAppend append = segments.write();
+    if (!append.mayRollBefore(batch) || BatchValidator.problem(batch, batch.position(), batch.limit()) != null) {
+      return;
+    }
+    try {
+      margin.requireSpace();
+      epochs.saveDeferred();
+    } catch (StorageFullException e) {
+      throw segments.full(e);
+    } catch (IOException e) {
+      throw segments.failed("cannot prepare a new segment", e);
+    }
+    try {
+      append.rollBefore(batch, batch.position());
+      segments.publish(before, append);
+      guards.checkpoint(segments.logEndOffset());
+      producers.checkpoint(segments.logEndOffset());
+    } catch (StorageFullException e) {
+      segments.undo(append, before, e);
+      throw segments.full(e);
+    } catch (IOException e) {
+      throw segments.failed("cannot roll a new segment", e);
+    }
+  }
+
+  /** Starts a new active segment, so that the previous one can be deleted or compacted. */
+  public void roll() {
+    try {
+      epochs.saveDeferred();
+    } catch (StorageFullException e) {
+      throw segments.full(e);
+    } catch (IOException e) {
+      throw segments.failed("cannot write the leader epochs", e);
+    }
+    segments.roll();
+  }
+
   private boolean knowsProducers() {
     return !producers.isEmpty() || guards.outlivesRecords();
   }
@@ -160,8 +206,8 @@ public final class LogAppender implements ReplicaLog.Appender {
     LogView before = segments.view();
     PendingAppend append = segments.write();
     try {
-      int count = append.writeAll(batches);
-      epochs.replace(nextEpochs);
+      int count = append.writeAll(batches, epochs, nextEpochs);
+      epochs.defer(nextEpochs, before.logEndOffset());
 
       segments.publish(before, append);
       guards.appended(batches, before, segments.view());

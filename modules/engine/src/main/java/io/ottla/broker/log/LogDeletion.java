@@ -7,16 +7,12 @@ import io.ottla.broker.log.producer.ProducerTracker;
 import io.ottla.broker.log.segment.LogView;
 import io.ottla.common.record.MalformedBatchException;
 import java.io.IOException;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Deletes the oldest records of a {@link PartitionLog}, and moves the removal horizon, below which compaction may
  * delete tombstones and markers. The threading and failure rules of the log apply.
  */
 public final class LogDeletion implements ReplicaLog.Deletion {
-  private static final Logger LOG = LoggerFactory.getLogger(LogDeletion.class);
-
   private final LogSegments segments;
   private final LeaderEpochCache epochs;
   private final ProducerTracker producers;
@@ -48,6 +44,7 @@ public final class LogDeletion implements ReplicaLog.Deletion {
     segments.flush();
     boolean deletesSegments = segments.view().segmentOf(offset) > 0;
     try {
+      epochs.saveDeferred();
       guards.beforeDeletion(segments.logEndOffset());
       producers.beforeDeletion(segments.logEndOffset());
       LogReset.startAt(segments.directory(), offset);
@@ -61,7 +58,7 @@ public final class LogDeletion implements ReplicaLog.Deletion {
     } catch (IOException | MalformedBatchException e) {
       throw segments.failed("cannot move the log start to " + offset, e);
     }
-    dropEpochsBelow(offset);
+    epochs.truncateFromStart(offset);
     return offset;
   }
 
@@ -81,25 +78,13 @@ public final class LogDeletion implements ReplicaLog.Deletion {
     if (!hasOnlyDeletedRecords()) {
       return;
     }
-    segments.roll();
+    segments.roll(); // no epoch is deferred, because no record follows the log start offset
     try {
       producers.beforeDeletion(segments.logEndOffset());
       segments.startAt(segments.logStartOffset());
       producers.aborts().startAt(segments.logStartOffset());
     } catch (IOException | MalformedBatchException e) {
       throw segments.failed("cannot remove the segment below " + segments.logStartOffset(), e);
-    }
-  }
-
-  private void dropEpochsBelow(long logStartOffset) {
-    try {
-      epochs.truncateFromStart(logStartOffset);
-    } catch (StorageFullException e) {
-      // The stale epochs are harmless, because lookups never return an offset below the log start offset. They are
-      // removed when that offset next advances.
-      LOG.debug("log={} cannot remove the epochs below its start offset: {}", segments.id(), e.getMessage());
-    } catch (IOException e) {
-      throw segments.failed("cannot drop epochs below " + logStartOffset, e);
     }
   }
 

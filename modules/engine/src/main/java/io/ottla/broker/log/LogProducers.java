@@ -93,6 +93,32 @@ public final class LogProducers implements ReplicaLog.Producers {
     }
   }
 
+  /** See {@link ProducerTracker#entries}. */
+  public long entries() {
+    return producers.entries();
+  }
+
+  /** See {@link ProducerTracker#isSnapshotOld}. */
+  public boolean isSnapshotOld() {
+    return producers.isSnapshotOld();
+  }
+
+  /**
+   * Stores the producers and the request markers if their snapshot is old. The caller must serialize this call with the
+   * other changes to the log.
+   */
+  public void snapshotIfOld() {
+    segments.checkUsable();
+    try {
+      if (producers.isSnapshotOld()) {
+        producers.checkpoint(segments.logEndOffset());
+        guards.checkpoint(segments.logEndOffset());
+      }
+    } catch (IOException e) {
+      throw segments.failed("cannot write the producer snapshot", e);
+    }
+  }
+
   // ---- transfer to a follower
 
   /** See {@link ProducerTracker#page} and {@link SessionPage#of}. */

@@ -58,6 +58,10 @@ final class LogRecovery {
   private final List<Segment> segments = new ArrayList<>();
   private final boolean deep;
   private long knownDurable;
+  /** Whether the segments and their names are known to be durable: after a clean shutdown, or a copy of the tail. */
+  private boolean flushed;
+  /** The epochs that were recovered before the tail was copied, or null if it was not copied. */
+  private @Nullable LeaderEpochCache copiedEpochs;
 
   // The result of the inspection: the valid prefix of the log ends in the segment with index `keep` (-1 if there is
   // none), at byte `position` and offset `endOffset`.
@@ -92,12 +96,24 @@ final class LogRecovery {
   static Outcome open(PartitionDirectory directory, LogConfig config, long knownDurable, RecoveryPoint recoveryPoint,
       Journal journal, FreeSpaceMargin margin, OnCorruption onCorruption, UnflushedTailPolicy tailPolicy)
       throws IOException {
+    return open(directory, config, knownDurable, recoveryPoint, journal, margin, onCorruption, tailPolicy, false);
+  }
+
+  /** Opens the log, and flushes no unchanged file if the last shutdown was clean. */
+  static Outcome open(PartitionDirectory directory, LogConfig config, long knownDurable, RecoveryPoint recoveryPoint,
+      Journal journal, FreeSpaceMargin margin, OnCorruption onCorruption, UnflushedTailPolicy tailPolicy,
+      boolean cleanShutdown) throws IOException {
     LogRecovery recovery =
         new LogRecovery(directory, config, knownDurable, recoveryPoint, journal, margin, onCorruption);
+    recovery.flushed = cleanShutdown;
+    return recovery.runOrClose(onCorruption, tailPolicy);
+  }
+
+  private Outcome runOrClose(OnCorruption onCorruption, UnflushedTailPolicy tailPolicy) throws IOException {
     try {
-      return recovery.run(onCorruption, tailPolicy);
+      return run(onCorruption, tailPolicy);
     } catch (IOException e) {
-      recovery.closeSegments();
+      closeSegments();
       throw e;
     }
   }
@@ -127,10 +143,8 @@ final class LogRecovery {
       recoveryPoint.lower(endOffset);
     }
     removeLeftovers();
-    if (unflushedTail != null && tailPolicy == UnflushedTailPolicy.COPY && copy(unflushedTail)) {
-      closeSegments();
-      Outcome again = open(directory, config, endOffset, recoveryPoint, journal, margin, OnCorruption.LEAVE,
-          UnflushedTailPolicy.FLUSH);
+    Outcome again = unflushedTail != null && tailPolicy == UnflushedTailPolicy.COPY ? copy(unflushedTail) : null;
+    if (again != null) {
       return again.log() == null ? again : new Outcome(again.log(), report);
     }
     try {
@@ -148,11 +162,20 @@ final class LogRecovery {
    * not enough: after a failed fsync, the page cache may still serve the unwritten pages and treat them as clean. Once
    * the copy has been renamed, the next recovery of the directory replaces the original tail with it.
    *
-   * @return false if there is not enough disk space for the copy
+   * @return the reopened log, or null if there is not enough disk space for the copy
    */
-  private boolean copy(UnflushedTail from) throws IOException {
-    recoverEpochs();
-    return SegmentSwap.copyEnd(directory, segments.getLast().file(), from, position);
+  private @Nullable Outcome copy(UnflushedTail from) throws IOException {
+    LeaderEpochCache epochs = recoverEpochs();
+    if (!SegmentSwap.copyEnd(directory, segments.getLast().file(), from, position)) {
+      return null;
+    }
+    closeSegments();
+    SegmentSwap.replaceEnd(directory, from, config.indexIntervalBytes());
+    LogRecovery again =
+        new LogRecovery(directory, config, endOffset, recoveryPoint, journal, margin, OnCorruption.LEAVE);
+    again.flushed = true;
+    again.copiedEpochs = epochs;
+    return again.runOrClose(OnCorruption.LEAVE, UnflushedTailPolicy.FLUSH);
   }
 
   // ---- inspection
@@ -336,13 +359,14 @@ final class LogRecovery {
         segments.get(keep).truncate(position, endOffset, config.indexIntervalBytes());
       }
     }
-    LeaderEpochCache epochs = recoverEpochs();
+    LeaderEpochCache epochs = copiedEpochs == null ? recoverEpochs() : copiedEpochs;
     Segment active = segments.getLast();
-    active.file().flush(); // the file may be shorter in the page cache than on disk
-    if (unflushedTail != null) {
-      active.flushIndexes();
+    if (!flushed || unflushedTail != null) {
+      active.file().flush(); // the file may be shorter in the page cache than on disk
+      directory.flush();
+    } else if (copiedEpochs == null && bytesTruncated == 0) {
+      active.assumeIndexesFlushed();
     }
-    directory.flush();
     LogView view = new LogView(segments.toArray(Segment[]::new), logStart, active.nextOffset(), active.size(), 0);
     CleanerPoint cleaned = CleanerPoint.load(directory, endOffset);
     ProducerTracker producers =
@@ -375,9 +399,16 @@ final class LogRecovery {
           ? LeaderEpochCache.with(epochs, entry.epoch(), endOffset)
           : epochs;
     }
-    LeaderEpochCache cache = new LeaderEpochCache(directory, stored == null ? List.of() : stored);
-    cache.replace(epochs);
-    cache.truncateFromStart(logStart);
+    epochs = LeaderEpochCache.startingAt(epochs, logStart);
+    List<EpochEntry> known = LeaderEpochCache.startingAt(stored == null ? List.of() : stored, logStart);
+    LeaderEpochCache cache = new LeaderEpochCache(directory, known);
+    boolean onlyAdds = epochs.size() > known.size() && epochs.subList(0, known.size()).equals(known);
+    if (onlyAdds && unflushedTail != null && epochs.get(known.size()).startOffset() >= knownDurable) {
+      // The tail stays in the last segment, so the next recovery would find these epochs again.
+      cache.defer(epochs, epochs.get(known.size()).startOffset());
+    } else {
+      cache.replace(epochs);
+    }
     return cache;
   }
 

@@ -6,6 +6,7 @@ import io.ottla.broker.log.epoch.LeaderEpochCache;
 import io.ottla.broker.log.guard.GuardState;
 import io.ottla.broker.log.guard.GuardTracker;
 import io.ottla.broker.log.port.RecoveryPoint;
+import io.ottla.broker.log.port.StorageFullException;
 import io.ottla.broker.log.producer.ProducerTracker;
 import io.ottla.broker.log.segment.LogView;
 import io.ottla.common.id.TopicIdPartition;
@@ -95,7 +96,24 @@ public final class PartitionLog implements ReplicaLog, AutoCloseable {
 
   /** Returns the offset that a checkpoint may store as this log's recovery point. */
   long recoveryPoint() {
-    return truncation.recoveryPoint();
+    long flushed = truncation.recoveryPoint(); // read first: an epoch is deferred before its batches can be flushed
+    return Math.min(flushed, epochs.deferredFrom());
+  }
+
+  /** Returns whether deferred leader epochs hold back the recovery point. */
+  boolean isEpochFileDue() {
+    return !hasFailed() && epochs.deferredFrom() < truncation.recoveryPoint();
+  }
+
+  /** Writes the deferred leader epochs, unless the disk is full. May be called on any thread. */
+  void saveEpochs() {
+    try {
+      epochs.saveDeferred();
+    } catch (StorageFullException e) {
+      // The recovery point stays below these epochs, so recovery reads them from the batches.
+    } catch (IOException e) {
+      throw segments.failed("cannot write the leader epochs", e);
+    }
   }
 
   public CleanerPoint cleaned() {
@@ -225,8 +243,9 @@ public final class PartitionLog implements ReplicaLog, AutoCloseable {
     try {
       if (!hasFailed() && !truncation.isResetPending()) { // the next startup completes a pending reset
         flush();
+        saveEpochs();
         segments.view().active().flushIndexes();
-        tracker.close(logEndOffset());
+        tracker.checkpoint(logEndOffset());
         guards.checkpoint(logEndOffset());
       }
     } catch (IOException e) {
@@ -238,6 +257,7 @@ public final class PartitionLog implements ReplicaLog, AutoCloseable {
 
   /** Closes the files, and returns the log's memory to the broker's budget. */
   void closeWithoutFlush() {
+    epochs.close();
     try {
       segments.close();
     } finally {

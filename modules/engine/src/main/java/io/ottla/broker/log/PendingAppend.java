@@ -1,5 +1,7 @@
 package io.ottla.broker.log;
 
+import io.ottla.broker.log.epoch.EpochEntry;
+import io.ottla.broker.log.epoch.LeaderEpochCache;
 import io.ottla.broker.log.port.PartitionDirectory;
 import io.ottla.broker.log.port.StorageFullException;
 import io.ottla.broker.log.segment.LogView;
@@ -9,6 +11,7 @@ import io.ottla.common.record.BatchFormat;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.Arrays;
+import java.util.List;
 
 /**
  * An append in progress. Writes batches to the active segment and rolls new segments as needed; readers see none of
@@ -41,19 +44,37 @@ final class PendingAppend {
     return flushedOffset;
   }
 
-  /** Writes the batches, with one write call per segment, and returns their number. */
-  int writeAll(ByteBuffer batches) throws IOException {
+  /** Returns whether a batch probably starts a new segment by size or age. Reads no file, and any thread may call. */
+  boolean mayRollBefore(ByteBuffer batch) {
+    if (segments.length == 0 || batch.remaining() < BatchFormat.RECORDS) {
+      return false;
+    }
+    Segment active = segments[segments.length - 1];
+    Long first = active.loadedFirstTimestamp();
+    boolean full = config.compression() == null && (long) active.size() + batch.remaining() > config.segmentBytes();
+    boolean old = first != null && span(first, BatchFormat.maxTimestamp(batch, batch.position())) > allowedSpan(active);
+    return active.size() > 0 && (full || old) && !limiter.isOverShare(segments.length + retired);
+  }
+
+  /** Returns whether {@link #writeAll} would roll a segment. */
+  boolean rolls(ByteBuffer batches) throws IOException {
+    return segments.length > 0 && runEnd(segments[segments.length - 1], batches, batches.position()) < batches.limit();
+  }
+
+  /**
+   * Writes the batches, with one write call per segment, and returns their number.
+   *
+   * @param nextEpochs the log's epochs after the append; recovery cannot rebuild those of a rolled segment
+   */
+  int writeAll(ByteBuffer batches, LeaderEpochCache epochs, List<EpochEntry> nextEpochs) throws IOException {
     int count = 0;
     int at = batches.position();
     while (at < batches.limit()) {
       Segment active = segments[segments.length - 1];
       int runEnd = runEnd(active, batches, at);
       if (runEnd == at) {
-        boolean byAge = span(active.firstTimestamp(), BatchFormat.maxTimestamp(batches, at)) > allowedSpan(active);
-        roll();
-        if (byAge) {
-          limiter.rolledByAge();
-        }
+        epochs.saveAhead(nextEpochs);
+        rollBefore(batches, at);
       } else {
         count += active.append(batches.duplicate().position(at).limit(runEnd), config.indexIntervalBytes());
         at = runEnd;
@@ -99,6 +120,16 @@ final class PendingAppend {
   private long allowedSpan(Segment active) {
     long span = config.spanOf(directory.metadata().id(), active.baseOffset());
     return limiter.mayRollByAge(span) ? span : Long.MAX_VALUE;
+  }
+
+  /** Rolls a new segment for the batch at position {@code at}, which does not fit into the active segment. */
+  void rollBefore(ByteBuffer batches, int at) throws IOException {
+    Segment active = segments[segments.length - 1];
+    boolean byAge = span(active.firstTimestamp(), BatchFormat.maxTimestamp(batches, at)) > allowedSpan(active);
+    roll();
+    if (byAge) {
+      limiter.rolledByAge();
+    }
   }
 
   /** Rolls a new segment, after flushing the old one. The new directory entry is flushed before the segment is used. */

@@ -1,12 +1,13 @@
 package io.ottla.broker.log;
 
-import io.ottla.broker.log.port.CheckpointDirectory;
+import io.ottla.broker.log.port.LogDirectory;
 import io.ottla.broker.log.port.RecoveryPoint;
 import io.ottla.common.id.TopicIdPartition;
 import java.io.IOException;
 import java.util.Collection;
 import java.util.Map;
 import java.util.TreeMap;
+import java.util.concurrent.ConcurrentHashMap;
 
 /**
  * The recovery point checkpoint for the logs of one log directory. The stored offsets lag behind the flushed offsets by
@@ -14,10 +15,14 @@ import java.util.TreeMap;
  * its lock prevents a refresh from overwriting a recovery point that a truncation has just lowered.
  */
 final class RecoveryPoints {
+  private final LogDirectory directory;
   private final OffsetCheckpoint checkpoint;
+  /** The offsets of the truncations that wait for the lock. One write lowers all of them (group commit). */
+  private final Map<TopicIdPartition, Long> lowering = new ConcurrentHashMap<>();
   private Map<TopicIdPartition, Long> stored;
 
-  RecoveryPoints(CheckpointDirectory directory) throws IOException {
+  RecoveryPoints(LogDirectory directory) throws IOException {
+    this.directory = directory;
     checkpoint = new OffsetCheckpoint(directory, "recovery-point-checkpoint", "recovery-points");
     stored = checkpoint.load();
   }
@@ -30,11 +35,18 @@ final class RecoveryPoints {
     return offset -> lower(id, offset);
   }
 
-  private synchronized void lower(TopicIdPartition id, long offset) throws IOException {
-    if (get(id) > offset) {
-      Map<TopicIdPartition, Long> next = new TreeMap<>(stored);
-      next.put(id, offset);
-      replace(next);
+  private void lower(TopicIdPartition id, long offset) throws IOException {
+    lowering.put(id, offset);
+    synchronized (this) {
+      try {
+        if (get(id) > offset) {
+          Map<TopicIdPartition, Long> next = new TreeMap<>(stored);
+          lowering.forEach((one, limit) -> next.computeIfPresent(one, (_, point) -> Math.min(point, limit)));
+          replace(next);
+        }
+      } finally {
+        lowering.remove(id);
+      }
     }
   }
 
@@ -48,7 +60,20 @@ final class RecoveryPoints {
   }
 
   /** Advances each given log's recovery point to its segments' flushed offset. Other replicas are not affected. */
-  synchronized void refresh(Collection<PartitionLog> logs) throws IOException {
+  void refresh(Collection<PartitionLog> logs) throws IOException {
+    directory.concurrently(logs.stream().filter(PartitionLog::isEpochFileDue).toList(), RecoveryPoints::saveEpochs);
+    advance(logs);
+  }
+
+  private static void saveEpochs(PartitionLog log) {
+    try {
+      log.saveEpochs();
+    } catch (LogClosedException e) {
+      // The log was removed during a failed write, and its recovery point stays below the deferred epochs.
+    }
+  }
+
+  private synchronized void advance(Collection<PartitionLog> logs) throws IOException {
     Map<TopicIdPartition, Long> next = new TreeMap<>(stored);
     for (PartitionLog log : logs) {
       if (!log.hasFailed()) {

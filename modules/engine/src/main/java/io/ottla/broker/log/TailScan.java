@@ -3,6 +3,7 @@ package io.ottla.broker.log;
 import io.ottla.broker.log.epoch.EpochEntry;
 import io.ottla.broker.log.epoch.LeaderEpochCache;
 import io.ottla.broker.log.port.SegmentFile;
+import io.ottla.broker.log.segment.ScanBuffer;
 import io.ottla.broker.log.segment.Segment;
 import io.ottla.broker.log.segment.UnflushedTail;
 import io.ottla.common.record.BatchFormat;
@@ -17,11 +18,12 @@ import org.jspecify.annotations.Nullable;
  * used once, by one thread.
  */
 final class TailScan {
-  private static final int CHUNK_BYTES = 1024 * 1024;
+  private static final int CHUNK_BYTES = 256 * 1024;
 
   private final Segment segment;
   private final int fileSize;
   private final long knownDurable;
+  private final ScanBuffer buffer = new ScanBuffer();
   private ByteBuffer chunk = ByteBuffer.allocate(0);
   private int chunkAt;
   private int position;
@@ -45,6 +47,12 @@ final class TailScan {
 
   /** Scans to the end of the file or to the first invalid batch, and adds index entries for the valid batches. */
   void run(int indexIntervalBytes) throws IOException {
+    try (buffer) {
+      scan(indexIntervalBytes);
+    }
+  }
+
+  private void scan(int indexIntervalBytes) throws IOException {
     while (position < fileSize && isValidBatch()) {
       int at = position - chunkAt;
       int size = BatchFormat.sizeInBytes(chunk, at);
@@ -84,10 +92,8 @@ final class TailScan {
       return;
     }
     int size = Math.min(fileSize - position, Math.max(wanted, CHUNK_BYTES));
-    if (chunk.capacity() < size) {
-      chunk = ByteBuffer.allocate(size);
-    }
-    chunk.clear().limit(size);
+    chunk = ByteBuffer.allocate(0); // a scan that waits for memory must not retain its old buffer
+    chunk = buffer.take(size);
     SegmentFile file = segment.file();
     file.read(chunk, position);
     chunk.flip();

@@ -2,10 +2,15 @@ package io.ottla.broker.log;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.ottla.common.id.TopicIdPartition;
 import java.io.IOException;
 import java.util.List;
+import java.util.concurrent.FutureTask;
 import java.util.function.Consumer;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
 
 /** The periodic checkpoint runs on its own thread, so it can come between any two steps of a truncation or reset. */
 final class RecoveryPointsTest {
@@ -17,6 +22,36 @@ final class RecoveryPointsTest {
   @Test
   void aCheckpointDuringATruncationDoesNotRestoreTheOldRecoveryPoint() throws IOException {
     assertThat(storedAfter(log -> log.truncation().truncateTo(1))).isOne();
+  }
+
+  @Test
+  @Timeout(30)
+  void waitingTruncationsShareOneWrite() throws Exception {
+    MemoryDisk disk = new MemoryDisk();
+    List<TopicIdPartition> ids =
+        IntStream.range(0, 16).mapToObj(i -> new TopicIdPartition(Batches.ID.topicId(), i)).toList();
+    new OffsetCheckpoint(disk, "recovery-point-checkpoint", "recovery-points")
+        .store(ids.stream().collect(Collectors.toMap(id -> id, _ -> 5L)));
+    RecoveryPoints points = new RecoveryPoints(disk);
+    int before = disk.flushes();
+    List<FutureTask<Boolean>> truncations = ids.stream().map(id -> new FutureTask<>(() -> {
+      points.of(id).lower(2);
+      return true;
+    })).toList();
+    synchronized (points) {
+      for (FutureTask<Boolean> truncation : truncations) {
+        Thread thread = Thread.ofPlatform().start(truncation);
+        while (thread.isAlive() && thread.getState() != Thread.State.BLOCKED) {
+          Thread.onSpinWait();
+        }
+      }
+    }
+    for (FutureTask<Boolean> truncation : truncations) {
+      truncation.get();
+    }
+
+    assertThat(disk.flushes() - before).isBetween(1, 2);
+    assertThat(ids.stream().map(new RecoveryPoints(disk)::get)).containsOnly(2L);
   }
 
   /** Runs a checkpoint immediately after the change has lowered the stored recovery point. */

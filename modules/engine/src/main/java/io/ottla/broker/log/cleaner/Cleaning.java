@@ -68,7 +68,7 @@ public final class Cleaning implements AutoCloseable {
    */
   public static void rollIfOverdue(PartitionLog log, long highWatermark, long nowMs) {
     if (CleaningStatus.of(log, highWatermark, nowMs).rollDue()) {
-      log.segments().roll();
+      log.appender().roll();
     }
   }
 

@@ -11,22 +11,37 @@ import org.jspecify.annotations.Nullable;
 /**
  * Maps the leader epochs of one log to their start offsets. Entries are strictly increasing in both epoch and offset.
  *
- * <p>Every change is durable on return, with one exception: on a full disk, a change at the log end stays in memory,
- * and the log calls {@link #save} before its next append. A crash before that call loses no entry that describes a
- * record. Only the log's appending thread may make changes; any thread may query.
+ * <p>A change is durable on return, with three exceptions:
+ * <ul>
+ * <li>The epochs of replicated batches are deferred, because recovery reads them from the batches of the last segment
+ * that follow the recovery point. They must be saved before that point or the log start offset passes
+ * {@link #deferredFrom}, and before a segment rolls.
+ * <li>Epochs below the log start offset stay in the file until its next write. Recovery removes them again.
+ * <li>On a full disk, a change at the log end stays in memory, and the log calls {@link #save} before its next append.
+ * A crash before that call loses no entry that describes a record.
+ * </ul>
+ *
+ * <p>Only the log's appending thread may make changes. Any thread may query, or call {@link #saveDeferred}.
  */
 public final class LeaderEpochCache {
   public static final String FILE = "leader-epoch-checkpoint";
   private static final String KIND = "leader-epochs";
+  private static final long NONE = Long.MAX_VALUE;
 
   private final CheckpointDirectory directory;
   private volatile List<EpochEntry> entries;
-  /** Whether a change has not been written to the checkpoint file because the disk was full. */
-  private boolean unsaved;
+  /** The entries of the file, without those below the log start offset. Guarded by {@code this}. */
+  private List<EpochEntry> stored;
+  /** Whether the file must be written before the next append, because the disk was full. */
+  private volatile boolean unsaved;
+  private volatile long deferredFrom = NONE;
+  /** Guarded by {@code this}. */
+  private boolean closed;
 
   public LeaderEpochCache(CheckpointDirectory directory, List<EpochEntry> entries) {
     this.directory = directory;
     this.entries = List.copyOf(entries);
+    this.stored = this.entries;
   }
 
   /** Reads the checkpoint file. Returns null if it is missing or corrupt and must be rebuilt from the log. */
@@ -116,7 +131,13 @@ public final class LeaderEpochCache {
   }
 
   /** Removes the epochs that end at or below the log start offset, and moves the first epoch's start up to it. */
-  public void truncateFromStart(long logStartOffset) throws IOException {
+  public synchronized void truncateFromStart(long logStartOffset) {
+    entries = startingAt(entries, logStartOffset);
+    stored = startingAt(stored, logStartOffset);
+  }
+
+  /** Returns the entries as {@link #truncateFromStart} leaves them. */
+  public static List<EpochEntry> startingAt(List<EpochEntry> entries, long logStartOffset) {
     List<EpochEntry> next = new ArrayList<>(entries);
     while (next.size() > 1 && next.get(1).startOffset() <= logStartOffset) {
       next.removeFirst();
@@ -124,14 +145,14 @@ public final class LeaderEpochCache {
     if (!next.isEmpty() && next.getFirst().startOffset() < logStartOffset) {
       next.set(0, new EpochEntry(next.getFirst().epoch(), logStartOffset));
     }
-    replace(next);
+    return List.copyOf(next);
   }
 
   public void clear() throws IOException {
     replaceOrDefer(List.of());
   }
 
-  private void replaceOrDefer(List<EpochEntry> next) throws IOException {
+  private synchronized void replaceOrDefer(List<EpochEntry> next) throws IOException {
     try {
       replace(next);
     } catch (StorageFullException e) {
@@ -140,19 +161,63 @@ public final class LeaderEpochCache {
     }
   }
 
-  /** Writes the changes that were deferred on a full disk, if there are any. */
+  /** Writes the changes that a full disk has prevented, if there are any. */
   public void save() throws IOException {
-    replace(entries);
+    if (unsaved) {
+      replace(entries);
+    }
   }
 
-  /** Replaces the entries and writes them durably. Does nothing if the checkpoint file already has these entries. */
-  public void replace(List<EpochEntry> next) throws IOException {
-    if (!unsaved && next.equals(entries)) {
-      return;
-    }
-    write(directory, next);
-    entries = List.copyOf(next);
+  /** Replaces the entries and writes them durably, unless the checkpoint file already has them. */
+  public synchronized void replace(List<EpochEntry> next) throws IOException {
+    store(next);
+    entries = stored;
     unsaved = false;
+  }
+
+  /** Adopts the entries that result from the batches at {@code fromOffset} and later, without writing the file. */
+  public void defer(List<EpochEntry> next, long fromOffset) {
+    if (!next.equals(entries)) {
+      synchronized (this) {
+        entries = List.copyOf(next);
+        deferredFrom = next.equals(stored) ? NONE : Math.min(deferredFrom, fromOffset);
+        unsaved = false;
+      }
+    }
+  }
+
+  /** Returns the first offset whose epoch the file may lack, or {@link Long#MAX_VALUE}. */
+  public long deferredFrom() {
+    return deferredFrom;
+  }
+
+  /** Writes the entries of {@link #defer}, if there are any and the log is open. */
+  public synchronized void saveDeferred() throws IOException {
+    if (deferredFrom != NONE && !closed) {
+      replace(entries);
+    }
+  }
+
+  /**
+   * Writes the entries that an append in progress will pass to {@link #defer}. If the append is undone instead,
+   * {@link #save} restores the file.
+   */
+  public synchronized void saveAhead(List<EpochEntry> next) throws IOException {
+    store(next);
+    unsaved = !next.equals(entries);
+  }
+
+  private void store(List<EpochEntry> next) throws IOException {
+    if (!next.equals(stored)) {
+      write(directory, next);
+      stored = List.copyOf(next);
+    }
+    deferredFrom = NONE;
+  }
+
+  /** Waits for a running {@link #saveDeferred} and disables later ones, because the directory may be removed next. */
+  public synchronized void close() {
+    closed = true;
   }
 
   public static void write(CheckpointDirectory directory, List<EpochEntry> entries) throws IOException {

@@ -5,6 +5,7 @@ import io.ottla.broker.log.port.PartitionDirectory;
 import io.ottla.broker.log.port.StorageFullException;
 import io.ottla.broker.log.segment.BatchWalk;
 import io.ottla.broker.log.segment.LogView;
+import io.ottla.broker.log.segment.ScanBuffer;
 import io.ottla.broker.log.segment.Segment;
 import io.ottla.common.record.BatchFormat;
 import io.ottla.common.record.BatchValidator;
@@ -127,7 +128,9 @@ public final class GuardTracker {
     }
     for (int i = 0; i < view.segments().length; i++) {
       if (view.endOf(i) > markedOffset) {
-        scan(view.segments()[i], view.sizeOf(i));
+        try (ScanBuffer buffer = new ScanBuffer()) {
+          scan(view.segments()[i], view.sizeOf(i), buffer);
+        }
       }
     }
     if (!mayBeTiered) {
@@ -140,11 +143,11 @@ public final class GuardTracker {
     }
   }
 
-  private void scan(Segment segment, int size) throws IOException {
+  private void scan(Segment segment, int size, ScanBuffer buffer) throws IOException {
     BatchWalk walk = segment.walkTo(markedOffset, size);
     for (boolean more = walk.size() > 0; more; more = walk.next()) {
       if (walk.isGuarded() && walk.baseOffset() >= markedOffset) {
-        ByteBuffer batch = ByteBuffer.allocate(walk.size());
+        ByteBuffer batch = buffer.take(walk.size());
         segment.file().read(batch, walk.position());
         // A later read of an invalid batch detects and handles the corruption.
         GuardEntry entry = BatchValidator.problem(batch, 0, batch.position()) == null ? entry(batch.flip(), 0) : null;

@@ -67,6 +67,10 @@ final class EvictedProducers {
     directory.flush();
   }
 
+  long count() {
+    return runs.stream().mapToLong(EvictedRun::count).sum();
+  }
+
   boolean isEmpty() {
     return runs.isEmpty();
   }

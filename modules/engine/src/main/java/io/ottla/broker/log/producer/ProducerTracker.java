@@ -15,6 +15,7 @@ import java.nio.ByteBuffer;
 import java.util.List;
 import java.util.Objects;
 import java.util.OptionalLong;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -35,6 +36,11 @@ public final class ProducerTracker {
   private static final Logger LOG = LoggerFactory.getLogger(ProducerTracker.class);
   /** The number of log bytes between snapshots, which limits how many batch headers a startup must read. */
   static final long SNAPSHOT_BYTES = 16L * 1024 * 1024;
+  /** The age of the last snapshot from which a slowly written log gets a new one. */
+  private static final long SNAPSHOT_AGE_MS = 60_000;
+  /** Fewer log bytes than this, plus about the size of the snapshot, are as fast to read as a new snapshot. */
+  private static final long MIN_SNAPSHOT_BYTES = 64 * 1024;
+  private static final long SNAPSHOT_BYTES_PER_PRODUCER = 256;
   /** How much of the log is searched for producers whose evicted entries are missing or truncated. */
   private static final long SEARCH_BYTES = 64L * 1024 * 1024;
 
@@ -45,7 +51,9 @@ public final class ProducerTracker {
   private final EvictedProducers evicted;
   private final ProducerTable table;
   private final UndoLog undo;
-  private long sinceSnapshot;
+  private final AtomicLong sinceSnapshot = new AtomicLong();
+  /** The time of the last attempt to write a snapshot, or else of the opening of the log. */
+  private volatile long snapshotMs;
   /** Whether the state has changed since the last snapshot in another way than by appends. */
   private boolean snapshotOutdated;
   /**
@@ -76,6 +84,7 @@ public final class ProducerTracker {
     this.evicted = new EvictedProducers(directory, epochs);
     this.table = new ProducerTable(budget, evicted);
     this.undo = new UndoLog(budget);
+    this.snapshotMs = budget.nowMs();
   }
 
   /** Returns the producer state at the log end offset, without the evicted producers. */
@@ -133,11 +142,11 @@ public final class ProducerTracker {
     if (incomplete) {
       rebuild.findMissing(start, intact ? SEARCH_BYTES : Long.MAX_VALUE);
     }
-    sinceSnapshot = rebuild.run(start, removalHorizon, aborts);
+    sinceSnapshot.set(rebuild.run(start, removalHorizon, aborts));
     undo.restartAt(end);
     if (incomplete) {
       repairEvicted(view);
-    } else if (sinceSnapshot >= SNAPSHOT_BYTES) {
+    } else if (sinceSnapshot.get() >= SNAPSHOT_BYTES) {
       snapshot(end, false);
     }
     if (ProducerSnapshots.anyBeyond(names, end)) {
@@ -234,8 +243,8 @@ public final class ProducerTracker {
     }
     aborts.tryWrite();
     table.relieve();
-    sinceSnapshot += batches.remaining();
-    if (sinceSnapshot >= SNAPSHOT_BYTES || after.segments().length > before.segments().length) {
+    long bytes = sinceSnapshot.addAndGet(batches.remaining());
+    if (bytes >= SNAPSHOT_BYTES || after.segments().length > before.segments().length) {
       snapshot(after.logEndOffset(), false);
     }
   }
@@ -316,12 +325,17 @@ public final class ProducerTracker {
       if (evicted.reaches(view.logEndOffset())) {
         rebuild.findMissing(start, SEARCH_BYTES);
       }
-      sinceSnapshot += rebuild.run(start, removalHorizon, null);
+      sinceSnapshot.addAndGet(rebuild.run(start, removalHorizon, null));
       return scratch.states();
     } finally {
       scratch.replace(ProducerStates.EMPTY);
       budget.addEntries(states().size());
     }
+  }
+
+  /** Returns the number of entries in memory and on disk. Takes no lock. */
+  public long entries() {
+    return states().size() + evicted.count();
   }
 
   /** Returns whether the log knows no producer, in memory or on disk. */
@@ -434,13 +448,19 @@ public final class ProducerTracker {
       case INSTALL -> staged().open();
     });
     incoming = null;
-    sinceSnapshot = 0;
+    sinceSnapshot.set(0);
     snapshotOutdated = false;
   }
 
-  /** Writes a final snapshot if needed. Called when the log closes, after all batches have been written. */
-  public void close(long logEndOffset) throws IOException {
-    if (sinceSnapshot > 0 || snapshotOutdated) {
+  /** Returns whether the last snapshot is old, and a new one would shorten the recovery. Takes no lock. */
+  public boolean isSnapshotOld() {
+    return sinceSnapshot.get() >= MIN_SNAPSHOT_BYTES + SNAPSHOT_BYTES_PER_PRODUCER * states().size()
+        && budget.nowMs() - snapshotMs >= SNAPSHOT_AGE_MS;
+  }
+
+  /** Writes a snapshot, unless the last one is up to date or the disk is full. */
+  public void checkpoint(long logEndOffset) throws IOException {
+    if (sinceSnapshot.get() > 0 || snapshotOutdated) {
       snapshot(logEndOffset, false);
     }
   }
@@ -466,6 +486,7 @@ public final class ProducerTracker {
 
   /** Writes a snapshot at the log end offset, and returns false if the disk is full. */
   private boolean snapshot(long logEndOffset, boolean durable) throws IOException {
+    snapshotMs = budget.nowMs();
     boolean flush = durable || (needsDurableSnapshot && !isEmpty());
     try {
       aborts.flush();
@@ -477,7 +498,7 @@ public final class ProducerTracker {
         needsDurableSnapshot = false;
       }
       ProducerSnapshots.prune(directory, durableSnapshot, logEndOffset);
-      sinceSnapshot = 0;
+      sinceSnapshot.set(0);
       snapshotOutdated = false;
       return true;
     } catch (StorageFullException e) {

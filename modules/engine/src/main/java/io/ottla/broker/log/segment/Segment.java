@@ -23,8 +23,9 @@ public final class Segment {
   private volatile long largestTimestamp = NO_TIMESTAMP;
   private long offsetOfLargest;
   private int bytesSinceIndexEntry;
+  private boolean indexesFlushed;
   /** The largest timestamp of the first batch. Loaded on first use. */
-  private @Nullable Long firstTimestamp;
+  private volatile @Nullable Long firstTimestamp;
 
   private Segment(long baseOffset, SegmentFile file, OffsetIndex index, TimeIndex times, int size, long nextOffset) {
     this.baseOffset = baseOffset;
@@ -51,6 +52,7 @@ public final class Segment {
         segment.file.truncate(0);
         segment.file.flush();
       }
+      segment.indexesFlushed = segment.index.file().size() == 0 && segment.times.file().size() == 0;
       segment.index.clear();
       segment.times.clear();
       return segment;
@@ -141,6 +143,11 @@ public final class Segment {
     return known;
   }
 
+  /** Like {@link #firstTimestamp}, for any thread. Returns null if the value has not been loaded. */
+  public @Nullable Long loadedFirstTimestamp() {
+    return firstTimestamp;
+  }
+
   /**
    * Returns whether {@code moreBytes} of batches that end at {@code lastOffset} fit within the segment's size limit and
    * relative offset range.
@@ -193,6 +200,7 @@ public final class Segment {
       throws IOException {
     updateLargestTimestamp(maxRecordTimestamp, lastOffset);
     if (bytesSinceIndexEntry > indexIntervalBytes) {
+      indexesFlushed = false;
       index.append((int) (lastOffset - baseOffset), position);
       times.advance(largestTimestamp, (int) (offsetOfLargest - baseOffset));
       bytesSinceIndexEntry = 0;
@@ -219,14 +227,23 @@ public final class Segment {
     times.file().flush();
   }
 
-  /** Flushes the index files, which a {@link SegmentFile#flush} of the data file does not cover. */
+  /** Flushes the index files if they may have changed. A flush of the data file does not cover them. */
   public void flushIndexes() throws IOException {
-    index.file().flush();
-    times.file().flush();
+    if (!indexesFlushed) {
+      index.file().flush();
+      times.file().flush();
+      indexesFlushed = true;
+    }
+  }
+
+  /** Records that a clean shutdown has flushed the indexes. Every recovery repeats its own changes to them. */
+  public void assumeIndexesFlushed() {
+    indexesFlushed = true;
   }
 
   /** Durably truncates the segment to {@code newSize} bytes, which end at offset {@code newNextOffset}. */
   public void truncate(int newSize, long newNextOffset, int indexIntervalBytes) throws IOException {
+    indexesFlushed = false;
     index.load(newSize);
     nextOffset = newNextOffset;
     size = newSize;
@@ -326,7 +343,9 @@ public final class Segment {
       }
       bytes += walk.size();
     }
-    index.seal();
+    if (index.count() > 0) { // every start rebuilds an index that is rightly empty
+      index.seal();
+    }
   }
 
   /**
@@ -385,7 +404,9 @@ public final class Segment {
     times.clear();
     restoreTimes(size, nextOffset, indexIntervalBytes);
     completeTimes();
-    times.file().flush();
+    if (times.count() > 0) {
+      times.file().flush();
+    }
     return largestTimestamp == NO_TIMESTAMP;
   }
 

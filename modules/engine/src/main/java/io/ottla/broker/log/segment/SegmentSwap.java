@@ -20,7 +20,7 @@ import org.slf4j.LoggerFactory;
  */
 public final class SegmentSwap {
   private static final Logger LOG = LoggerFactory.getLogger(SegmentSwap.class);
-  private static final int COPY_BYTES = 1024 * 1024;
+  private static final int COPY_BYTES = 256 * 1024;
 
   private SegmentSwap() {
   }
@@ -38,8 +38,8 @@ public final class SegmentSwap {
   }
 
   /**
-   * Copies the tail of the active segment, up to byte position {@code to}, into a new segment. {@link #recover} then
-   * swaps in the copy.
+   * Copies the tail of the active segment, up to byte position {@code to}, into a new segment. {@link #replaceEnd}
+   * or {@link #recover} then swaps in the copy.
    *
    * @return false if there is not enough disk space for the copy
    */
@@ -65,6 +65,22 @@ public final class SegmentSwap {
       directory.delete(name + SegmentNames.CLEANED_SUFFIX);
       return false;
     }
+  }
+
+  /**
+   * Durably swaps in the copy that {@link #copyEnd} has just committed. The copy of a whole segment replaces the data
+   * file atomically, and keeps the indexes. The segments must be closed.
+   */
+  public static void replaceEnd(PartitionDirectory directory, UnflushedTail from, int indexIntervalBytes)
+      throws IOException {
+    if (from.position() > 0) {
+      truncatePrecedingSegment(directory, from.offset(), indexIntervalBytes);
+    }
+    String name = SegmentNames.log(from.offset());
+    try (SegmentFile copy = directory.open(name + SegmentNames.SWAP_SUFFIX)) {
+      copy.renameTo(name);
+    }
+    directory.flush();
   }
 
   /** Completes the committed swaps that a crash interrupted, and deletes the files of uncommitted swaps. */

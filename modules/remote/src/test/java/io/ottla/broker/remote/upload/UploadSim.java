@@ -140,7 +140,7 @@ final class UploadSim {
       }
       default -> {
         if (broker.log.reader().activeSegmentOffset() < broker.log.logEndOffset()) {
-          broker.log.segments().roll();
+          broker.log.appender().roll();
         }
       }
     }
