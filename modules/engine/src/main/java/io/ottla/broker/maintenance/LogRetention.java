@@ -7,10 +7,12 @@ import io.ottla.broker.log.cleaner.RetentionPlan;
 import io.ottla.broker.partition.LocalReplica;
 import io.ottla.broker.partition.RetentionHolds;
 import io.ottla.common.id.TopicIdPartition;
+import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
@@ -21,8 +23,8 @@ import org.slf4j.LoggerFactory;
 /**
  * Enforces time-based and size-based retention on the logs that this broker leads. Followers adopt the leader's log
  * start offset afterwards. Of a tiered partition, each replica deletes only the local records that are in the bucket or
- * below the committed start. A check is cheap when there is nothing to delete. Each instance runs on one platform
- * thread.
+ * below the committed start. A check is cheap when there is nothing to delete. Each instance has one platform
+ * thread, which deletes from several logs concurrently.
  */
 public final class LogRetention implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(LogRetention.class);
@@ -60,13 +62,31 @@ public final class LogRetention implements AutoCloseable {
         .map(LocalReplica::id).collect(Collectors.toSet());
     Function<TopicIdPartition, Hold> current = holds.query(expired);
     held.removeIf(replica -> !expired.contains(replica.id()) || !replica.serves());
-    for (LocalReplica replica : all) {
-      if (!thread.pause(0)) {
-        return;
+    Consumer<LocalReplica> step = replica -> {
+      if (thread.pause(0)) {
+        // A log whose hold was not queried has no expired segment, unless the size limit or an election changes that.
+        retain(replica, expired.contains(replica.id()) ? () -> current.apply(replica.id()) : null);
       }
-      // A log whose hold was not queried has no expired segment, unless the size limit or an election changes that.
-      retain(replica, expired.contains(replica.id()) ? () -> current.apply(replica.id()) : null);
+    };
+    List<LocalReplica> deleting = new ArrayList<>();
+    for (LocalReplica replica : all) {
+      if (expired.contains(replica.id()) || mayDeleteUnexpired(replica)) {
+        deleting.add(replica);
+      } else {
+        step.accept(replica);
+      }
     }
+    if (!deleting.isEmpty()) {
+      deleting.getFirst().dir().store().concurrently(deleting, step);
+    }
+  }
+
+  /** Predicts a deletion, so that the checks of an idle broker need no further threads. */
+  private static boolean mayDeleteUnexpired(LocalReplica replica) {
+    PartitionLog log = replica.log();
+    long maxBytes = log.config().retention().maxBytes();
+    return log.logStartOffset() < replica.uploadedEnd() || log.deletion().hasOnlyDeletedRecords()
+        || (replica.leads() && maxBytes >= 0 && log.sizeInBytes() > maxBytes);
   }
 
   /** Returns the replicas that keep expired records because of a hold. May be called on any thread. */
