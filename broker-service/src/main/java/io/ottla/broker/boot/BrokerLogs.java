@@ -56,7 +56,7 @@ final class BrokerLogs {
   LogDirectories open(String clusterId, LogConfig logConfig) throws IOException {
     NodeConfig config = node.config();
     LogDirectories directories = new LogDirectories(clusterId, config.nodeId(), node.random(), logConfig,
-        config.broker().durability(), node.faults());
+        config.broker().durability(), node.faults(), config.broker().recoveryThreads());
     directories.open(config.logDirs());
     dirs = directories.dirs();
     found = dirs.stream().mapToInt(dir -> dir.found().size()).sum();

@@ -62,6 +62,7 @@ final class LogDirectories {
   private final LogConfig config;
   private final Durability durability;
   private final NodeFaults faults;
+  private final int recoveryThreads;
   private final List<Started> started = new ArrayList<>();
   /** The directories whose copy of a replica was discarded because another directory also holds that replica. */
   private final Set<UUID> dirsWithDuplicates = new HashSet<>();
@@ -72,7 +73,8 @@ final class LogDirectories {
   private record Started(LogDir dir, LogStore.StartReport report, boolean distrusted, String machine) {}
 
   LogDirectories(String clusterId, int brokerId, RandomSource random, LogConfig config, Durability durability,
-      NodeFaults faults) {
+      NodeFaults faults, int recoveryThreads) {
+    this.recoveryThreads = recoveryThreads;
     this.durability = durability;
     this.faults = faults;
     this.clusterId = clusterId;
@@ -193,7 +195,7 @@ final class LogDirectories {
       LogStore store = new LogStore(one.directory(), config,
           durability == Durability.OS ? UnflushedTailPolicy.FLUSH : UnflushedTailPolicy.COPY, random::nextLong);
       LogStore.StartReport report = store
-          .start(distrusted ? "the directory failed under an earlier process" : null);
+          .start(distrusted ? "the directory failed under an earlier process" : null, recoveryThreads);
       LogDir dir = new LogDir(one.path().toString(), one.directory().directoryId(), store, manifest,
           report.recoveries().stream().map(RecoveryReport::id).toList(), one.io(), FileSystemId.of(one.path()));
       started.add(new Started(dir, report, distrusted, machine(one.path(), manifest.registration())));

@@ -47,7 +47,7 @@ class LogDirectoriesTest {
 
   private LogDirectories open(int brokerId, Path... dirs) throws IOException {
     LogDirectories directories = new LogDirectories("cluster", brokerId, new SecureRandomSource(), CONFIG,
-        Durability.SYNC, NodeFaults.OFF);
+        Durability.SYNC, NodeFaults.OFF, 4);
     directories.open(List.of(dirs));
     return directories;
   }

@@ -186,6 +186,10 @@ public record NodeConfig(
       @Doc("The time in milliseconds without a write after which a partition forgets an idempotent producer, and no "
           + "longer detects its retries. Must exceed the producers' `delivery.timeout.ms`.")
       int producerExpirationMs,
+      @Name("num.recovery.threads.per.data.dir") @DefaultValue("32") @Positive(message = COUNT)
+      @Doc("The number of logs in a log directory that a broker recovers at a time when it starts, and flushes at a "
+          + "time when it stops.")
+      int recoveryThreads,
       @Name("controlled.shutdown.max.wait.ms") @DefaultValue("30000") @Positive(message = COUNT)
       @Doc("The maximum time in milliseconds that a broker waits during a controlled shutdown for other brokers to "
           + "take over its leaderships.")

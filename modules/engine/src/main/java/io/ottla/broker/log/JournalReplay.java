@@ -1,5 +1,6 @@
 package io.ottla.broker.log;
 
+import io.ottla.broker.log.epoch.LeaderEpochCache;
 import io.ottla.broker.log.journal.JournalScan;
 import io.ottla.broker.log.journal.JournalScan.Found;
 import io.ottla.broker.log.port.JournalFile;
@@ -183,7 +184,7 @@ final class JournalReplay implements AutoCloseable {
       return;
     }
     try (SegmentFile segment = replica.open(SegmentNames.log(active))) {
-      UnflushedTail from = restore(segment, due);
+      UnflushedTail from = restore(segment, due, recoveryPoint);
       if (!failedBefore) {
         unflushed.put(replica.metadata().id(), segment.name());
         return;
@@ -191,6 +192,10 @@ final class JournalReplay implements AutoCloseable {
       // After a failed fsync, the unwritten data is still readable from the page cache, but no later fsync writes it.
       // Recovery rewrites such data only in the logs that it opens, so rewrite it here.
       if (from != null) {
+        if (from.position() > 0 && from.offset() > recoveryPoint) {
+          // The file may lack the epochs of the batches before the copy, so recovery must rebuild it.
+          replica.deleteCheckpoint(LeaderEpochCache.FILE);
+        }
         SegmentSwap.copyEnd(replica, segment, from, (int) segment.size());
       }
       segment.flush();
@@ -218,7 +223,8 @@ final class JournalReplay implements AutoCloseable {
    * Writes the entries' batches to the segment wherever its content differs. Returns the start of the first entry, or
    * null if the segment ends before that entry. {@link Outcome#corruptionsAfter} reports such a gap.
    */
-  private @Nullable UnflushedTail restore(SegmentFile segment, List<Found> due) throws IOException {
+  private @Nullable UnflushedTail restore(SegmentFile segment, List<Found> due, long recoveryPoint)
+      throws IOException {
     UnflushedTail from = null;
     long restored = 0;
     for (Found entry : due) {
@@ -238,10 +244,10 @@ final class JournalReplay implements AutoCloseable {
         restored += batches.remaining() - same;
       }
     }
-    if (restored > 0) {
-      segment.flush(); // an entry can start below the recovery point, where recovery rewrites nothing
-      restoredBytes.add(restored);
+    if (restored > 0 && from != null && from.offset() < recoveryPoint) {
+      segment.flush(); // recovery rewrites nothing below the recovery point
     }
+    restoredBytes.add(restored);
     return from;
   }
 

@@ -235,7 +235,7 @@ public final class LogSegments {
     }
   }
 
-  /** Starts a new active segment, so that the previous one can be deleted or compacted. */
+  /** Starts a new active segment. No leader epoch may be deferred; {@link LogAppender#roll} ensures that. */
   public void roll() {
     LogView before = view;
     PendingAppend append = write();

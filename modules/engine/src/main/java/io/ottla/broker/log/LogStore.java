@@ -52,6 +52,7 @@ public final class LogStore implements AutoCloseable {
   private final Map<TopicIdPartition, PartitionLog> logs = new ConcurrentSkipListMap<>();
   private final Map<TopicIdPartition, PartitionDirectory> corrupt = new ConcurrentSkipListMap<>();
   private volatile int journalCorruptions;
+  private volatile int recoveryThreads = LogDirectory.CONCURRENCY;
 
   /** Creates a store for tests and benchmarks, with predictable journal salts and {@link UnflushedTailPolicy#COPY}. */
   public LogStore(LogDirectory directory, LogConfig defaults) {
@@ -111,6 +112,12 @@ public final class LogStore implements AutoCloseable {
    * @param unreliableReason the reason why the directory is unreliable, or null to start normally
    */
   public StartReport start(@Nullable String unreliableReason) {
+    return start(unreliableReason, LogDirectory.CONCURRENCY);
+  }
+
+  /** Like {@link #start(String)}, with the number of logs to recover at a time, and later to close at a time. */
+  public StartReport start(@Nullable String unreliableReason, int threads) {
+    recoveryThreads = threads;
     try {
       if (directory.readCheckpoint(CLEAN_SHUTDOWN_FILE) != null) {
         // Journal files next to a clean-shutdown marker are stale: an older version without a journal has run since
@@ -124,12 +131,7 @@ public final class LogStore implements AutoCloseable {
       }
       JournalReplay.Outcome replay =
           JournalReplay.run(directory, scan.partitions(), recoveryPoints, unreliableReason != null);
-      List<RecoveryReport> reports = new ArrayList<>();
-      for (PartitionDirectory partition : scan.partitions()) {
-        String corruption = unreliableReason == null ? knownCorruption(partition) : unreliableReason;
-        reports.add(
-            corruption == null ? open(partition, LogRecovery.OnCorruption.LEAVE) : leaveClosed(partition, corruption));
-      }
+      List<RecoveryReport> reports = recover(scan.partitions(), unreliableReason, cleanEpoch.isPresent());
       List<String> corruptions = replay.corruptionsAfter(reports);
       recordCorruptions(corruptions);
       replay.flushUnopened(directory, corrupt.values());
@@ -139,6 +141,24 @@ public final class LogStore implements AutoCloseable {
     } catch (IOException e) {
       throw new LogFailedException("cannot open the logs", e);
     }
+  }
+
+  private List<RecoveryReport> recover(List<PartitionDirectory> partitions, @Nullable String unreliableReason,
+      boolean cleanShutdown) {
+    RecoveryProgress progress = new RecoveryProgress(directory.directoryId(), partitions.size(), defaults.budget());
+    Map<TopicIdPartition, RecoveryReport> reports = new ConcurrentSkipListMap<>();
+    directory.concurrently(partitions, recoveryThreads, partition -> {
+      try {
+        String corruption = unreliableReason == null ? knownCorruption(partition) : unreliableReason;
+        RecoveryReport report = corruption == null ? open(partition, LogRecovery.OnCorruption.LEAVE, cleanShutdown)
+            : leaveClosed(partition, corruption);
+        reports.put(report.id(), report);
+        progress.add(report);
+      } catch (IOException e) {
+        throw new LogFailedException("cannot open the logs", e);
+      }
+    });
+    return List.copyOf(reports.values());
   }
 
   /**
@@ -178,10 +198,11 @@ public final class LogStore implements AutoCloseable {
     return new RecoveryReport(id, recoveryPoints.get(id), -1, 0, 0, 0, corruption);
   }
 
-  private RecoveryReport open(PartitionDirectory partition, LogRecovery.OnCorruption onCorruption) throws IOException {
+  private RecoveryReport open(PartitionDirectory partition, LogRecovery.OnCorruption onCorruption,
+      boolean cleanShutdown) throws IOException {
     TopicIdPartition id = partition.metadata().id();
     LogRecovery.Outcome outcome = LogRecovery.open(partition, defaults, recoveryPoints.get(id), recoveryPoints.of(id),
-        journal, margin, onCorruption, tailPolicy);
+        journal, margin, onCorruption, tailPolicy, cleanShutdown);
     RecoveryReport report = outcome.report();
     if (outcome.log() == null) {
       corrupt.put(id, partition);
@@ -189,7 +210,7 @@ public final class LogStore implements AutoCloseable {
     } else {
       corrupt.remove(id);
       logs.put(id, outcome.log());
-      LOG.info("partition={} topic={} opened: recoveryPoint={} logEndOffset={} scanned={} truncated={}", id,
+      LOG.debug("partition={} topic={} opened: recoveryPoint={} logEndOffset={} scanned={} truncated={}", id,
           partition.metadata().topicName(), report.recoveryPoint(), report.logEndOffset(), report.bytesScanned(),
           report.bytesTruncated());
     }
@@ -315,7 +336,8 @@ public final class LogStore implements AutoCloseable {
       throw new IllegalStateException(id + " is not corrupt");
     }
     try {
-      open(partition, LogRecovery.OnCorruption.TRUNCATE);
+      RecoveryReport report = open(partition, LogRecovery.OnCorruption.TRUNCATE, false);
+      LOG.info("event=log_repaired partition={} logEndOffset={}", id, report.logEndOffset());
       partition.deleteCheckpoint(CORRUPTION_MARKER_FILE);
       return log(id).orElseThrow(() -> new IllegalStateException(id + " was not opened"));
     } catch (IOException e) {
@@ -329,12 +351,18 @@ public final class LogStore implements AutoCloseable {
   }
 
   /** Closes a replica's log and keeps its directory under another name. Does nothing if the replica has no log. */
-  public synchronized void setAside(TopicIdPartition id) {
-    remove(List.of(id), "move aside", present -> {
-      if (!present.isEmpty()) {
+  public void setAside(TopicIdPartition id) {
+    setAside(List.of(id));
+  }
+
+  public synchronized void setAside(Collection<TopicIdPartition> ids) {
+    remove(ids, "move aside", present -> directory.concurrently(present, id -> {
+      try {
         directory.setAside(id);
+      } catch (IOException e) {
+        throw new LogFailedException("cannot move aside the log of " + id, e);
       }
-    });
+    }));
   }
 
   /** Like {@link #setAside}, for logs that a quorum recovery does not account for. */
@@ -504,10 +532,8 @@ public final class LogStore implements AutoCloseable {
     boolean clean = corrupt.isEmpty();
     boolean journalEmpty = !clean && emptyJournal();
     closeJournal();
-    for (PartitionLog log : logs.values()) {
-      clean &= !log.hasFailed();
-      log.close();
-    }
+    clean &= logs.values().stream().noneMatch(PartitionLog::hasFailed);
+    directory.concurrently(logs(), recoveryThreads, PartitionLog::close);
     try {
       if (clean || journalEmpty) {
         // Remove the journal first: this frees disk space, and lets older versions open the directory again.

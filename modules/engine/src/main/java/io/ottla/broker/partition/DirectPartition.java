@@ -303,6 +303,10 @@ public final class DirectPartition {
     });
   }
 
+  LocalReplica replica() {
+    return replica;
+  }
+
   /** Requests the flush of the earlier appends, and returns immediately. */
   public void flush() {
     replica.flushIfDue();

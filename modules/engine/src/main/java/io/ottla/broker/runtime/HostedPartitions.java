@@ -1,27 +1,5 @@
 package io.ottla.broker.runtime;
 
-import io.ottla.common.metadata.TopicOrigin;
-import java.util.ArrayList;
-import java.util.Collection;
-import java.util.Comparator;
-import java.util.HashSet;
-import java.util.LinkedHashMap;
-import java.util.List;
-import java.util.Map;
-import java.util.Optional;
-import java.util.Set;
-import java.util.TreeMap;
-import java.util.TreeSet;
-import java.util.UUID;
-import java.util.concurrent.ConcurrentHashMap;
-import java.util.concurrent.atomic.AtomicBoolean;
-import java.util.function.BooleanSupplier;
-import java.util.stream.Collectors;
-
-import org.jspecify.annotations.Nullable;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
-
 import io.ottla.broker.log.LogConfig;
 import io.ottla.broker.log.LogFailedException;
 import io.ottla.broker.log.NewLog;
@@ -41,7 +19,27 @@ import io.ottla.common.id.TopicIdPartition;
 import io.ottla.common.metadata.MetadataImage;
 import io.ottla.common.metadata.PartitionState;
 import io.ottla.common.metadata.TopicImage;
+import io.ottla.common.metadata.TopicOrigin;
 import io.ottla.common.random.RandomSource;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.Comparator;
+import java.util.HashSet;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.UUID;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.BooleanSupplier;
+import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * The registry of this broker's replicas, which opens, creates and deletes their logs. Each log directory is changed by
@@ -558,7 +556,7 @@ final class HostedPartitions {
     for (TopicIdPartition id : strays) {
       LOG.warn("event=stray_log_set_aside partition={} directory={} reason=\"the metadata does not assign this "
           + "replica to this broker\"", id, dir);
-      runIfOnline(dir, () -> dir.store().setAside(id));
     }
+    runIfOnline(dir, () -> dir.store().setAside(strays));
   }
 }

@@ -323,7 +323,7 @@ public final class NioLogDirectory implements LogDirectory {
   }
 
   @Override
-  public synchronized void setAside(TopicIdPartition id) throws IOException {
+  public void setAside(TopicIdPartition id) throws IOException {
     moveAway(pathOf(id), STRAY_SUFFIX);
   }
 

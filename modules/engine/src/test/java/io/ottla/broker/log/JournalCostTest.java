@@ -138,7 +138,7 @@ final class JournalCostTest {
 
   @ParameterizedTest
   @ValueSource(ints = {100, 1_000})
-  void replayFlushesConcurrently(int partitions) {
+  void replayLeavesItsFlushesToRecovery(int partitions) {
     start(partitions);
     disk.losePower(new Random(1));
     Cost replay = cost(() -> {
@@ -148,8 +148,7 @@ final class JournalCostTest {
         throw new AssertionError(e);
       }
     });
-    assertThat(replay.flushes()).isBetween(partitions / 2, partitions);
-    assertThat(replay.sequence()).isLessThanOrEqualTo(Math.ceilDiv(partitions, 32));
+    assertThat(replay.flushes()).isZero();
   }
 
   /** Each second has 100 commits. With 1,000 partitions, the power fails during the second checkpoint. */

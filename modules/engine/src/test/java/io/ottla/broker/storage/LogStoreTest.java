@@ -19,12 +19,14 @@ import io.ottla.common.id.TopicIdPartition;
 import io.ottla.common.record.AppendLimits;
 import io.ottla.common.record.BatchBuilder;
 import java.io.IOException;
+import java.lang.reflect.InvocationTargetException;
 import java.lang.reflect.Proxy;
 import java.nio.ByteBuffer;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.UUID;
 import java.util.concurrent.atomic.AtomicBoolean;
 import org.junit.jupiter.api.Test;
@@ -77,7 +79,11 @@ class LogStoreTest {
           if (List.of("keep", "setAside").contains(method.getName())) {
             throw new StorageFullException("no space for the new name");
           }
-          return method.invoke(files, arguments);
+          try {
+            return method.invoke(files, arguments);
+          } catch (InvocationTargetException e) {
+            throw Objects.requireNonNull(e.getCause());
+          }
         });
     try (LogStore store = new LogStore(full, CONFIG)) {
       store.start();

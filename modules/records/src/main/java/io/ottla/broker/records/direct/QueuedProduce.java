@@ -3,6 +3,7 @@ package io.ottla.broker.records.direct;
 import io.ottla.broker.partition.AppendOutcome;
 import io.ottla.broker.partition.DecompressionLimit;
 import io.ottla.broker.partition.DirectPartition;
+import io.ottla.broker.partition.SegmentRolls;
 import io.ottla.broker.partition.VerificationGuard;
 import io.ottla.broker.records.typed.RecordValidator;
 import io.ottla.common.error.ErrorCode;
@@ -150,6 +151,9 @@ final class QueuedProduce {
    */
   boolean append(ProduceOrder order, DecompressionLimit decompression, long heldMs) {
     int first = next;
+    if (held == null && targets.length > 1) {
+      rollSegments();
+    }
     while (next < targets.length) {
       ProduceOrder.Turn turn = held == null ? order.next(batches.get(next), options) : held;
       held = append(next, turn, decompression, heldMs) ? null : turn;
@@ -169,6 +173,21 @@ final class QueuedProduce {
     }
     countDown();
     return true;
+  }
+
+  private void rollSegments() {
+    try {
+      SegmentRolls rolls = new SegmentRolls();
+      for (int i = 0; i < targets.length; i++) {
+        Target target = targets[i];
+        if (target != null) {
+          rolls.add(target.partition(), batches.get(i).batch());
+        }
+      }
+      rolls.run();
+    } catch (RuntimeException e) {
+      LOG.error("event=segment_rolls_failed", e); // each append rolls its own segment instead
+    }
   }
 
   /** Returns false if the batch is held. */

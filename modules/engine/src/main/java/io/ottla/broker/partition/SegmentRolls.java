@@ -1,0 +1,44 @@
+package io.ottla.broker.partition;
+
+import io.ottla.common.error.OttlaException;
+import java.nio.ByteBuffer;
+import java.util.LinkedHashMap;
+import java.util.Map;
+
+/**
+ * Rolls the segments that the batches of one request would roll, concurrently and ahead of the appends. Evenly written
+ * partitions reach their segment's size or age together, and each roll takes four flushes. An instance is used once, by
+ * one thread that holds no replica's lock.
+ */
+public final class SegmentRolls {
+  private final Map<LocalReplica, ByteBuffer> due = new LinkedHashMap<>();
+
+  /** Notes a batch that is about to be appended. Never blocks. */
+  public void add(DirectPartition partition, ByteBuffer batch) {
+    LocalReplica replica = partition.replica();
+    if (replica.leads() && replica.log().appender().isRollDue(batch) && !replica.dir().isHung()) {
+      due.putIfAbsent(replica, batch);
+    }
+  }
+
+  /** Rolls the segments. A single roll is left to its append. */
+  public void run() {
+    if (due.size() > 1) {
+      due.keySet().iterator().next().dir().store().concurrently(due.entrySet(),
+          one -> roll(one.getKey(), one.getValue()));
+    }
+  }
+
+  private static void roll(LocalReplica replica, ByteBuffer batch) {
+    try {
+      replica.lock().forClient(() -> replica.guarded(false, () -> {
+        if (replica.leads()) {
+          replica.log().appender().rollIfDue(batch);
+        }
+        return true;
+      }));
+    } catch (OttlaException e) {
+      // The disk is full or hung, which the append reports to the client.
+    }
+  }
+}
