@@ -95,11 +95,12 @@ public final class SteppedBroker {
     this.clock = parts.clock();
     NodeConfig.BrokerSettings settings = parts.config().broker();
     FetchSettings fetching = new FetchSettings(0, settings.fetchMaxBytes(), settings.fetchResponseMaxBytes(),
-        parts.followersForce(), false);
+        parts.followersForce(), false, 1 + session.brokerId() % 2);
     this.fetchers = new Fetchers(new FetchServices(clock, session, fetching, (leader, request, timeout) -> {
       throw new IllegalStateException("fetches are carried by whoever takes the turns");
     }, leader -> Optional.empty(), new AtomicLong(), parts.fatal(), MemoryBudget.unlimited(), EventLoop.NONE,
-        BrokerThrottle.receiving(session.brokerId(), () -> manager().metadata().image(), clock)), loop -> {});
+        BrokerThrottle.receiving(session.brokerId(), () -> manager().metadata().image(), clock)),
+        () -> manager().metadata().image().level(), loop -> {});
     Purgatory purgatory = new Purgatory() {
       @Override
       public Future<?> after(long delayMs, Runnable expire) {
@@ -199,20 +200,20 @@ public final class SteppedBroker {
     }
   }
 
-  /** Brokers this one fetches from, or once did. */
-  public Collection<Integer> leaders() {
+  /** Returns the fetchers that have partitions, or once had. */
+  public Collection<FetcherId> fetchers() {
     return fetchers.loops().keySet();
   }
 
-  /** Whether a partition began to follow that leader since the last look: the fetch under way is then given up. */
-  public boolean takeChange(int leader) {
-    FetcherLoop loop = fetchers.loops().get(leader);
+  /** Whether a partition was added to the fetcher since the last look: the fetch under way is then given up. */
+  public boolean takeChange(FetcherId id) {
+    FetcherLoop loop = fetchers.loops().get(id);
     return loop != null && loop.takeChange();
   }
 
   /** The next fetch from a leader, null when nothing is due. */
-  public @Nullable Fetch ask(int leader) {
-    FetcherLoop loop = fetchers.loops().get(leader);
+  public @Nullable Fetch ask(FetcherId id) {
+    FetcherLoop loop = fetchers.loops().get(id);
     FetchRequest request = loop == null ? null : loop.rounds().next(clock.millis());
     return loop == null || request == null ? null : new Fetch(loop, request);
   }

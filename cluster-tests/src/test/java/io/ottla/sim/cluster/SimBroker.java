@@ -15,6 +15,7 @@ import io.ottla.broker.log.LogStore;
 import io.ottla.broker.log.MemoryDisk;
 import io.ottla.broker.log.RecoveryReport;
 import io.ottla.broker.partition.LogDir;
+import io.ottla.broker.runtime.FetcherId;
 import io.ottla.broker.runtime.LeaderFetchCalls;
 import io.ottla.broker.runtime.SteppedBroker;
 import io.ottla.common.config.NodeConfig;
@@ -72,7 +73,7 @@ final class SimBroker extends SimProcess {
     private final SteppedSession session;
     private final SteppedCatalog catalog;
     private @Nullable SteppedBroker turns;
-    private final Map<Integer, SteppedBroker.Fetch> fetching = new HashMap<>();
+    private final Map<FetcherId, SteppedBroker.Fetch> fetching = new HashMap<>();
     private final Map<Integer, FetchRequest> newestFetches = new HashMap<>();
     private int controller;
     private boolean asksForMetadata;
@@ -460,31 +461,31 @@ final class SimBroker extends SimProcess {
 
   private void fetch(Life now) {
     SteppedBroker replicas = turns(now);
-    for (int leader : replicas.leaders()) {
-      if (replicas.takeChange(leader) && random.chance(0.5)) {
+    for (FetcherId fetcher : replicas.fetchers()) {
+      if (replicas.takeChange(fetcher) && random.chance(0.5)) {
         // The fetch under way is given up, unless its answer is here already.
-        now.fetching.remove(leader);
+        now.fetching.remove(fetcher);
       }
-      if (!now.fetching.containsKey(leader)) {
-        SteppedBroker.Fetch fetch = replicas.ask(leader);
+      if (!now.fetching.containsKey(fetcher)) {
+        SteppedBroker.Fetch fetch = replicas.ask(fetcher);
         if (fetch != null) {
-          send(now, replicas, leader, fetch);
+          send(now, replicas, fetcher, fetch);
         }
       }
     }
   }
 
-  private void send(Life now, SteppedBroker replicas, int leader, SteppedBroker.Fetch fetch) {
-    now.fetching.put(leader, fetch);
-    SimBroker to = cluster.broker(leader);
+  private void send(Life now, SteppedBroker replicas, FetcherId fetcher, SteppedBroker.Fetch fetch) {
+    now.fetching.put(fetcher, fetch);
+    SimBroker to = cluster.broker(fetcher.peer());
     Consumer<@Nullable Answer<LeaderFetchCalls.Reply>> heard = answer -> {
       if (answer == null || answer.error() != null) {
-        now.fetching.remove(leader, fetch);
+        now.fetching.remove(fetcher, fetch);
         return;
       }
       // Appending and forcing is one step here; that it takes time comes before it.
       later(speed.forceUs(), () -> act(() -> {
-        if (now.fetching.remove(leader, fetch)) {
+        if (now.fetching.remove(fetcher, fetch)) {
           replicas.apply(fetch, answer.value());
         }
       }));

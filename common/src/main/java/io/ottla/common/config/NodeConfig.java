@@ -174,6 +174,11 @@ public record NodeConfig(
       @Doc("The maximum number of bytes per partition in a fetch response to a follower.") int fetchMaxBytes,
       @Name("replica.fetch.response.max.bytes") @DefaultValue("33554432") @Positive(message = COUNT)
       @Doc("The maximum number of bytes in a fetch response to a follower.") int fetchResponseMaxBytes,
+      @Name("num.replica.fetchers") @DefaultValue("0") @PositiveOrZero(message = "must be between 0 and 16")
+      @Max(value = 16, message = "must be between 0 and 16")
+      @Doc("The number of fetchers for the in-sync replicas that follow one leader. Replicas outside the ISR have as "
+          + "many again. 0 means a quarter of the CPUs, from 1 to 8. Below metadata level 5, all share one fetcher.")
+      int replicaFetchers,
       @Name("log.segment.bytes") @DefaultValue("1073741824") @Positive(message = COUNT)
       @Doc("The size in bytes at which a partition log rolls to a new segment.") int segmentBytes,
       @Name("log.index.interval.bytes") @DefaultValue("4096") @Positive(message = COUNT)

@@ -5,6 +5,7 @@ import io.ottla.common.error.OttlaException;
 import io.ottla.common.http.PeerResponse;
 import io.ottla.common.memory.HeldMemory;
 import io.ottla.common.metadata.Endpoint;
+import io.ottla.common.stream.StreamClient;
 import io.ottla.common.stream.StreamLoop;
 import io.ottla.common.wire.replica.BinaryHeaders;
 import io.ottla.common.wire.replica.FetchRequest;
@@ -26,7 +27,9 @@ public final class PeerFetchCalls implements LeaderFetchCalls {
 
   @Override
   public CompletableFuture<Reply> fetch(Endpoint leader, FetchRequest request, Duration timeout) {
-    CompletableFuture<PeerResponse> call = peers.to(leader).call(ReplicaCalls.FETCH, timeout, HeldMemory.unlimited(),
+    // The event loop reads the first fetcher's responses itself, which saves a thread switch for each small write.
+    StreamClient client = request.fetcher() == 0 ? peers.to(leader) : peers.dedicated(leader, request.fetcher());
+    CompletableFuture<PeerResponse> call = client.call(ReplicaCalls.FETCH, timeout, HeldMemory.unlimited(),
         binary -> new ByteBuffer[] {BinaryHeaders.write(request, binary)});
     CompletableFuture<Reply> reply = call.thenApply(PeerFetchCalls::reply);
     reply.whenComplete((value, failure) -> {

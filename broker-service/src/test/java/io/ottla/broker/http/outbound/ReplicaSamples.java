@@ -88,6 +88,8 @@ record ReplicaSamples(GoldenFile golden) {
         new FetchRequest.Session(13, 1), 512));
     request.accept(" declines consumers", new FetchRequest(CLUSTER, 101, 11, 12, 500, 2, 4_096, List.of(unread),
         new FetchRequest.Session(13, 1), null, true));
+    request.accept(" fetcher", new FetchRequest(CLUSTER, 101, 11, 12, 500, 2, 4_096, List.of(unread),
+        new FetchRequest.Session(13, 1, 3)));
     withBatches("fetch response " + form + " copy bytes",
         new FetchResponse(List.of(new FetchResponse.Partition(TOPIC_ID, 3, null, 8, 42, 10, null, LENGTH)), true, 7),
         one -> BinaryHeaders.write(one, binary), BinaryHeaders::fetchResponse);

@@ -9,6 +9,7 @@ import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Objects;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
@@ -69,11 +70,14 @@ public final class BinaryHeaders {
     if (hasOptionalFields(request)) {
       out.int32(copyBytes == null ? NO_COPY_BYTES : copyBytes);
     }
+    if (session.fetcher() != 0) {
+      return out.flag(request.declinesConsumers()).int32(session.fetcher()).finish();
+    }
     return (request.declinesConsumers() ? out.flag(true) : out).finish();
   }
 
   private static boolean hasOptionalFields(FetchRequest request) {
-    return request.copyBytes() != null || request.declinesConsumers();
+    return request.copyBytes() != null || request.declinesConsumers() || request.fetcher() != 0;
   }
 
   private static boolean needsJson(FetchRequest request) {
@@ -171,9 +175,12 @@ public final class BinaryHeaders {
       return request;
     }
     int copyBytes = in.int32();
+    boolean declinesConsumers = in.hasMore() && in.flag();
+    FetchRequest.Session session = Objects.requireNonNull(request.session());
     return new FetchRequest(request.clusterId(), request.brokerId(), request.brokerEpoch(), request.requestSeq(),
-        request.maxWaitMs(), request.minBytes(), request.maxBytes(), positions, request.session(),
-        copyBytes == NO_COPY_BYTES ? null : copyBytes, in.hasMore() && in.flag());
+        request.maxWaitMs(), request.minBytes(), request.maxBytes(), positions,
+        new FetchRequest.Session(session.id(), session.round(), in.hasMore() ? in.int32() : 0),
+        copyBytes == NO_COPY_BYTES ? null : copyBytes, declinesConsumers);
   }
 
   private static List<FetchRequest.Partition> positions(FieldReader in) throws IOException {

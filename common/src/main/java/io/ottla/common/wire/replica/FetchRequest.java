@@ -10,7 +10,7 @@ import org.jspecify.annotations.Nullable;
  *
  * @param brokerId the follower's broker id
  * @param brokerEpoch the follower's broker epoch
- * @param requestSeq increases with each request from this fetcher; the leader ignores older requests
+ * @param requestSeq increases with each request from this process; the leader ignores older requests
  * @param maxWaitMs how long the leader may delay the response while there are no records
  * @param minBytes the leader responds as soon as this many bytes are available
  * @param maxBytes the size limit of the whole response
@@ -49,10 +49,23 @@ public record FetchRequest(String clusterId, int brokerId, long brokerEpoch, lon
    *
    * @param round 0 for the first request, which lists all partitions; {@link #HURRY} for an out-of-band request, which
    *     signals that the follower has more to fetch, so the leader must complete the pending request immediately
+   * @param fetcher the number of the follower's fetcher, each of which has its own session. Odd numbers fetch the
+   *     replicas outside the ISR. Always 0 below metadata level 5.
    */
-  public record Session(long id, int round) {
+  public record Session(long id, int round, @JsonInclude(JsonInclude.Include.NON_DEFAULT) int fetcher) {
     /** The {@code round} of an out-of-band request that makes the leader respond to the delayed fetch immediately. */
     public static final int HURRY = -1;
+    /** The number of sessions that a leader keeps for one follower. */
+    public static final int MAX_FETCHERS = 32;
+
+    public Session(long id, int round) {
+      this(id, round, 0);
+    }
+  }
+
+  /** Returns {@link Session#fetcher}, or 0 without a session. */
+  public int fetcher() {
+    return session == null ? 0 : session.fetcher();
   }
 
   /** Returns whether the follower requests producer state in any partition. */

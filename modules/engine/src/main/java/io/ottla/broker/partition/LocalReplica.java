@@ -3,6 +3,7 @@ package io.ottla.broker.partition;
 import io.ottla.broker.log.LogClosedException;
 import io.ottla.broker.log.LogFailedException;
 import io.ottla.broker.log.PartitionLog;
+import io.ottla.broker.log.RollPrediction;
 import io.ottla.broker.log.producer.ProducerCursor;
 import io.ottla.broker.replica.FollowerReplica;
 import io.ottla.broker.replica.FollowerStep;
@@ -210,6 +211,15 @@ public final class LocalReplica {
   /** Returns whether consumers have recently read from this follower. The caller must hold the lock. */
   public boolean hasReaders() {
     return readersUntilMs != Long.MIN_VALUE && context.clock().millis() < readersUntilMs;
+  }
+
+  /** Predicts whether {@link #onFetchResponse} will flush files of this log. A wrong result only costs time. */
+  public boolean needsOwnFlush(LeaderResponse response) {
+    return guarded(false, () -> {
+      FollowerReplica follower = follower();
+      return follower != null
+          && (follower.changesMoreThanTail(response) || RollPrediction.rolls(log, response.batches()));
+    });
   }
 
   /** Applies a fetch response: appends to, truncates or resets the log. */
@@ -530,6 +540,12 @@ public final class LocalReplica {
   /** Returns the replication state machine. The caller must hold the lock, except in a single-threaded simulation. */
   public PartitionReplica core() {
     return core;
+  }
+
+  /** Returns whether the applied metadata lists this replica in the ISR. Takes no lock. */
+  public boolean isInIsr() {
+    PartitionView view = applied;
+    return view != null && isInSync(view);
   }
 
   /** Returns whether this replica has been in the ISR at any time since the process started. */

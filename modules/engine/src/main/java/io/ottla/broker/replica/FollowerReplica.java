@@ -156,6 +156,13 @@ public non-sealed class FollowerReplica implements ReplicaRole {
     return records ? FollowerStep.APPENDED : FollowerStep.UNCHANGED;
   }
 
+  /** Returns whether a response may truncate or reset the log, or move its start offset or removal horizon. */
+  public boolean changesMoreThanTail(LeaderResponse response) {
+    return transfer != null || response.trimmed() || response.diverged() != null
+        || response.removalHorizon() != leaderHorizon || missedRemovals(leaderHorizon) || skipsUploadedRecords()
+        || view.sharedStart(response.logStartOffset()) > log.logStartOffset();
+  }
+
   /**
    * Returns whether this log may have records whose tombstones or markers the leader has removed. The leader waits for
    * its followers, so this replica was not assigned at the time, was absent for too long, or has lost records. It lacks

@@ -18,7 +18,7 @@ public final class ReplicationThrottle {
   private static final long BURST_MS = 250;
 
   /** By peer, the value of {@link #refilled} at which its reservation is due. */
-  private final Map<Integer, Double> reservations = new TreeMap<>();
+  private final Map<Long, Double> reservations = new TreeMap<>();
   private long bytesPerSecond = UNLIMITED;
   /** The totals of the tokens that were added, and of those that were reserved or used, at the current rate. */
   private double refilled;
@@ -30,7 +30,7 @@ public final class ReplicationThrottle {
    *
    * @param rate the current limit in bytes per second
    */
-  public long acquire(int peer, long rate, long nowMs) {
+  public long acquire(long peer, long rate, long nowMs) {
     if (bytesPerSecond > 0) {
       refilled = Math.min(refilled + bytesPerSecond / 1000.0 * (nowMs - refilledAtMs),
           charged + bytesPerSecond / 1000.0 * BURST_MS);
@@ -67,7 +67,7 @@ public final class ReplicationThrottle {
   }
 
   /** Replaces the peer's reservation with the bytes that were transferred. */
-  public void charge(int peer, int bytes) {
+  public void charge(long peer, int bytes) {
     Double due = reservations.remove(peer);
     if (due != null) {
       double excess = bytes - grant();

@@ -34,18 +34,18 @@ final class BrokerThrottle {
     return ThrottleRate.isSupported(image.get());
   }
 
-  /** See {@link ReplicationThrottle#acquire}. */
-  synchronized long acquire(int peer) {
-    return bucket.acquire(peer, rate.apply(image.get()).bytesPerSecond(), clock.millis());
+  /** See {@link ReplicationThrottle#acquire}. Each fetcher counts as a peer, so that no two use one grant. */
+  synchronized long acquire(FetcherId fetcher) {
+    return bucket.acquire(fetcher.key(), rate.apply(image.get()).bytesPerSecond(), clock.millis());
   }
 
   synchronized int grant() {
     return bucket.grant();
   }
 
-  synchronized void charge(int peer, int bytes) {
+  synchronized void charge(FetcherId fetcher, int bytes) {
     totalBytes += bytes;
-    bucket.charge(peer, bytes);
+    bucket.charge(fetcher.key(), bytes);
   }
 
   synchronized ThrottleStats.Direction stats() {

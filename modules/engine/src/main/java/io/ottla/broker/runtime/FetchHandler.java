@@ -1,5 +1,6 @@
 package io.ottla.broker.runtime;
 
+import io.ottla.common.error.ErrorCode;
 import io.ottla.common.memory.HeldMemory;
 import io.ottla.common.process.EventLoop;
 import io.ottla.common.time.MonotonicClock;
@@ -13,7 +14,7 @@ import java.util.concurrent.atomic.AtomicLong;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Handles follower fetch requests and keeps one {@link FetchSession} per follower. May be called from any thread that
+ * Handles follower fetch requests and keeps one {@link FetchSession} per fetcher. May be called from any thread that
  * is allowed to block.
  */
 final class FetchHandler {
@@ -25,7 +26,7 @@ final class FetchHandler {
   private final EventLoop loop;
   private final BrokerThrottle throttle;
   private final AtomicLong served = new AtomicLong();
-  private final Map<Integer, Session> sessions = new HashMap<>();
+  private final Map<FetcherId, Session> sessions = new HashMap<>();
   /** By follower, the time until which the follower counts as accepting consumers. */
   private final Map<Integer, Long> acceptsUntilMs = new ConcurrentHashMap<>();
 
@@ -44,11 +45,18 @@ final class FetchHandler {
   }
 
   CompletableFuture<FetchReply> handle(FetchRequest request, HeldMemory memory) {
-    acceptsUntilMs.put(request.brokerId(),
-        request.declinesConsumers() ? Long.MIN_VALUE : clock.millis() + request.maxWaitMs() + OVERDUE_MS);
+    FetcherId fetcher = FetcherId.of(request);
+    if (fetcher.number() < 0 || fetcher.number() >= FetchRequest.Session.MAX_FETCHERS) {
+      throw ErrorCode.INVALID_REQUEST.exception("The fetcher number " + fetcher.number() + " is not between 0 and "
+          + (FetchRequest.Session.MAX_FETCHERS - 1) + ".");
+    }
+    if (!fetcher.catchesUp()) {
+      acceptsUntilMs.put(request.brokerId(),
+          request.declinesConsumers() ? Long.MIN_VALUE : clock.millis() + request.maxWaitMs() + OVERDUE_MS);
+    }
     FetchRequest.Session requested = request.session();
-    if (loop.inEventLoop() && (requested == null || requested.round() == 0)) {
-      // Closing the previous session visits all of its partitions.
+    if (loop.inEventLoop() && (requested == null || requested.round() == 0 || fetcher.catchesUp())) {
+      // Closing the previous session visits all of its partitions, and a backlog may not be in the page cache.
       return FetchSession.outside(loop, () -> handle(request, memory));
     }
     if (requested == null) {
@@ -56,14 +64,14 @@ final class FetchHandler {
       return once.handle(request, false, memory).whenComplete((_, _) -> once.close());
     }
     if (requested.round() == FetchRequest.Session.HURRY) {
-      return CompletableFuture.completedFuture(new FetchReply(List.of(), hurry(request.brokerId(), requested.id())));
+      return CompletableFuture.completedFuture(new FetchReply(List.of(), hurry(fetcher, requested.id())));
     }
-    FetchSession session = session(request.brokerId(), requested);
+    FetchSession session = session(fetcher, requested);
     return session == null ? FetchSession.sessionEnded() : session.handle(request, true, memory);
   }
 
-  private synchronized boolean hurry(int follower, long id) {
-    Session current = sessions.get(follower);
+  private synchronized boolean hurry(FetcherId fetcher, long id) {
+    Session current = sessions.get(fetcher);
     if (current == null || current.id() != id) {
       return false;
     }
@@ -76,8 +84,8 @@ final class FetchHandler {
   }
 
   /** Returns the request's session, creating it in round 0; null if the session is unknown or the round unexpected. */
-  private synchronized @Nullable FetchSession session(int follower, FetchRequest.Session requested) {
-    Session current = sessions.get(follower);
+  private synchronized @Nullable FetchSession session(FetcherId fetcher, FetchRequest.Session requested) {
+    Session current = sessions.get(fetcher);
     if (requested.round() > 0) {
       return current != null && current.id() == requested.id() && current.waits().isNext(requested.round())
           ? current.waits()
@@ -87,7 +95,7 @@ final class FetchHandler {
       current.waits().close();
     }
     FetchSession created = create();
-    sessions.put(follower, new Session(requested.id(), created));
+    sessions.put(fetcher, new Session(requested.id(), created));
     return created;
   }
 }

@@ -19,6 +19,7 @@ import io.ottla.common.wire.replica.FetchRequest;
 import io.ottla.common.wire.replica.FetchResponse;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
@@ -27,13 +28,13 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Queue;
 import java.util.SequencedSet;
-import java.util.Set;
 import java.util.SortedSet;
 import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -44,6 +45,10 @@ import org.slf4j.LoggerFactory;
  * and flushes them; the next request reports the new durable offsets. A partition with an error backs off individually
  * and does not delay the other partitions.
  *
+ * <p>A partition can move to another fetcher of the same leader at any time. A fetcher therefore reads or changes a
+ * replica only after it has checked, under the replica's lock, that it still has the partition. All requests that carry
+ * the old fetcher's position have lower sequence numbers than those with the new fetcher's position.
+ *
  * <p>Any thread may add and remove partitions. The other methods must be called by one thread at a time.
  */
 final class FetchRounds {
@@ -53,7 +58,10 @@ final class FetchRounds {
   private static final long NEW_LEADER_BACKOFF_MS = 5;
   /** How often the fetcher checks whether a stalled log directory has recovered. */
   private static final long STALLED_RETRY_MS = 100;
+  /** The initial interval at which the fetcher reports a log again that another thread is flushing. */
+  private static final long UNFLUSHED_RETRY_MS = 5;
 
+  private final FetcherId fetcher;
   private final int leaderId;
   private final FetchServices services;
   private final Map<TopicIdPartition, Followed> partitions = new ConcurrentHashMap<>();
@@ -64,41 +72,86 @@ final class FetchRounds {
   private final Queue<TopicIdPartition> added = new ConcurrentLinkedQueue<>();
   /** The partitions whose last requested position was within a throttled copy. */
   private final SequencedSet<Followed> copying = new LinkedHashSet<>();
-  /** The log directories of all partitions that were ever added. */
-  private final Set<LogDir> dirs = ConcurrentHashMap.newKeySet();
+  private final FetchHealth health;
+  private final AtomicBoolean sessionEnded = new AtomicBoolean();
+  /** The longest wait that the partitions in the request under construction allow. */
+  private long maxWaitMs;
   private FetchRequest.Session session = new FetchRequest.Session(0, 0);
   private boolean sessionContinues;
   /** The time of the leader's last response, or of the last added partition if that is later. */
   private volatile long respondedMs;
   private final DirectoryWrites writes = new DirectoryWrites();
 
-  /** One partition of a response, with the position that the request had specified. */
-  private record Received(Followed followed, FollowerReplica.Position requested, FetchResponse.Partition part,
-      ByteBuffer records) {}
+  /** One partition of a response. */
+  private record Received(Followed followed, LeaderResponse response, @Nullable Long copyEnd) {
+    boolean needsOwnFlush() {
+      return followed.replica.needsOwnFlush(response);
+    }
+  }
 
-  FetchRounds(int leaderId, FetchServices services) {
-    this.leaderId = leaderId;
+  /** A response that has been received but not applied yet. */
+  final class Unapplied {
+    private final List<Received> plain = new ArrayList<>();
+    private final List<Received> flushing = new ArrayList<>();
+
+    private Unapplied(List<Received> received) {
+      received.forEach(one -> (one.needsOwnFlush() ? flushing : plain).add(one));
+    }
+
+    /** Returns whether {@link #append} will wait for the disk. */
+    boolean needsOwnFlushes() {
+      return !flushing.isEmpty();
+    }
+
+    /** See {@link FetchRounds#append}. The partitions that flush their own files are applied concurrently. */
+    List<LocalReplica> append() {
+      List<LocalReplica> appended = Collections.synchronizedList(new ArrayList<>());
+      plain.forEach(one -> apply(one, appended));
+      if (needsOwnFlushes()) {
+        flushing.getFirst().followed().replica.dir().store().concurrently(flushing, one -> apply(one, appended));
+      }
+      return appended;
+    }
+  }
+
+  FetchRounds(FetcherId fetcher, FetchServices services, FetchHealth health) {
+    this.fetcher = fetcher;
+    this.leaderId = fetcher.peer();
+    this.health = health;
     this.services = services;
     this.respondedMs = services.clock().millis();
   }
 
-  /**
-   * Returns whether the leader responds on time. The limit is longer than the leader's for requests, so the leader does
-   * not send back the consumers that this follower has rejected. Thread-safe.
-   */
-  boolean isResponding() {
-    return services.clock().millis() - respondedMs < services.settings().maxWaitMs() + 2 * FetchHandler.OVERDUE_MS;
+  /** Returns whether partitions have waited this much longer for a response than the leader may wait. Thread-safe. */
+  boolean isOverdueBy(long ms) {
+    return !isEmpty() && services.clock().millis() - respondedMs >= services.settings().maxWaitMs() + ms;
+  }
+
+  boolean isEmpty() {
+    return partitions.isEmpty();
   }
 
   void add(LocalReplica replica) {
     respondedMs = services.clock().millis();
-    dirs.add(replica.dir());
-    partitions.put(replica.id(), new Followed(replica));
+    health.watch(replica.dir());
+    partitions.put(replica.id(), new Followed(replica, services.requestSeq().get()));
     added.add(replica.id());
   }
 
   void remove(TopicIdPartition id) {
     partitions.remove(id);
+  }
+
+  /**
+   * Makes the next request start a new session. Must be called between removing a partition and adding it to another
+   * fetcher of the same leader, which would otherwise take the position in this session for current. Thread-safe.
+   */
+  void endSession() {
+    sessionEnded.set(true);
+  }
+
+  private boolean has(Followed followed) {
+    return partitions.get(followed.replica.id()) == followed;
   }
 
   /**
@@ -108,7 +161,10 @@ final class FetchRounds {
    */
   @Nullable
   FetchRequest next(long nowMs) {
-    boolean newSession = !sessionContinues;
+    long seq = services.nextRequestSeq(); // first, so that it precedes any move that this request does not reflect
+    boolean ended = sessionEnded.getAndSet(false);
+    boolean newSession = ended || !sessionContinues;
+    maxWaitMs = services.settings().maxWaitMs();
     if (newSession) {
       partitions.values().forEach(one -> one.requested = null);
       toSend.addAll(partitions.keySet());
@@ -117,21 +173,21 @@ final class FetchRounds {
       toSend.add(id);
     }
     List<FetchRequest.Partition> parts = new ArrayList<>();
-    toSend.removeIf(id -> addIfDue(id, nowMs, parts));
+    toSend.removeIf(id -> addIfDue(id, seq, nowMs, parts));
     boolean waits = !newSession && partitions.size() > toSend.size();
-    return parts.isEmpty() && !waits ? null : request(parts, newSession, nowMs);
+    return parts.isEmpty() && !waits && !ended ? null : request(parts, seq, newSession, nowMs);
   }
 
   /**
    * Adds a partition to the request unless it is backing off or its disk is stalled. Returns true if the partition need
    * not be sent again until the leader has responded for it.
    */
-  private boolean addIfDue(TopicIdPartition id, long nowMs, List<FetchRequest.Partition> parts) {
+  private boolean addIfDue(TopicIdPartition id, long seq, long nowMs, List<FetchRequest.Partition> parts) {
     Followed followed = partitions.get(id);
     if (followed == null || followed.isKnownToBeDurable()) {
       return true;
     }
-    if (followed.dueMs > nowMs) {
+    if (followed.dueMs > nowMs || seq <= followed.addedAtSeq) {
       return false;
     }
     Supplier<Boolean> retryLater = () -> {
@@ -146,7 +202,7 @@ final class FetchRounds {
 
   private boolean addToRequest(Followed followed, List<FetchRequest.Partition> parts) {
     TopicIdPartition id = followed.replica.id();
-    FollowerReplica.Position at = followed.replica.positionFor(leaderId);
+    FollowerReplica.Position at = has(followed) ? followed.replica.positionFor(leaderId) : null;
     if (at == null) {
       partitions.remove(id, followed);
       return true;
@@ -167,40 +223,39 @@ final class FetchRounds {
         services.settings().maxPartitionBytes(), at.leaderHorizon(),
         page == null ? null : new FetchRequest.Producers(page.startOffset(), page.sinceOffset(), page.afterId()),
         followed.replica.hasReaders(), copyEnd));
+    if (!followed.isKnownToBeDurable()) {
+      maxWaitMs = Math.min(maxWaitMs, followed.backoff.next(UNFLUSHED_RETRY_MS));
+    }
     return followed.isKnownToBeDurable();
   }
 
-  private FetchRequest request(List<FetchRequest.Partition> parts, boolean newSession, long nowMs) {
-    FetchSettings settings = services.settings();
-    long seq = services.nextRequestSeq();
-    session = newSession ? new FetchRequest.Session(seq, 0)
-        : new FetchRequest.Session(session.id(), session.round() + 1);
+  private FetchRequest request(List<FetchRequest.Partition> parts, long seq, boolean newSession, long nowMs) {
+    session = newSession ? new FetchRequest.Session(seq, 0, fetcher.number())
+        : new FetchRequest.Session(session.id(), session.round() + 1, fetcher.number());
     sessionContinues = false;
     // Limit the wait, so that a partition that is backing off or throttled continues on time.
-    long throttleMs = isCopying() ? services.throttle().acquire(leaderId) : Long.MAX_VALUE;
-    int waitMs = (int) Math.min(Math.min(settings.maxWaitMs(), nextDueMs(nowMs) - nowMs),
+    long throttleMs = isCopying() ? services.throttle().acquire(fetcher) : Long.MAX_VALUE;
+    int waitMs = (int) Math.min(Math.min(maxWaitMs, nextDueMs(nowMs) - nowMs),
         throttleMs == 0 ? Long.MAX_VALUE : throttleMs);
     return new FetchRequest(services.session().clusterId(), services.session().brokerId(),
-        services.session().brokerEpoch(), seq, waitMs, 1,
-        services.memory().open(MemoryUse.REPLICATION).page(settings.maxBytes()), parts, session,
+        services.session().brokerEpoch(), seq, waitMs, 1, maxResponseBytes(), parts, session,
         throttleMs == 0 ? services.throttle().grant() : null, declinesConsumers());
   }
 
-  /**
-   * Returns whether this broker would send consumers back to the leader, now or soon. A stall counts long before the
-   * follower rejects reads, so the leader has stopped redirecting by then.
-   */
+  /** Returns the size limit of a response. If memory is low, more fetchers get smaller responses. */
+  private int maxResponseBytes() {
+    FetchSettings settings = services.settings();
+    return Math.min(settings.maxBytes(),
+        services.memory().open(MemoryUse.REPLICATION).page(Integer.MAX_VALUE) / settings.fetchers());
+  }
+
+  /** Returns whether this broker would send consumers back to the leader, now or soon. */
   private boolean declinesConsumers() {
-    for (LogDir dir : dirs) {
-      if (dir.isOnline() && dir.io().isStalled(DirectoryIo.SHORT_STALL_MS)) {
-        return true;
-      }
-    }
-    return !services.session().leaseValid();
+    return health.hasStall(this) || !services.session().leaseValid();
   }
 
   private boolean isCopying() {
-    while (!copying.isEmpty() && partitions.get(copying.getFirst().replica.id()) != copying.getFirst()) {
+    while (!copying.isEmpty() && !has(copying.getFirst())) {
       copying.removeFirst(); // the partition has another leader or was removed
     }
     return !copying.isEmpty();
@@ -221,7 +276,12 @@ final class FetchRounds {
    * to {@link #flush} before the next request.
    */
   List<LocalReplica> append(LeaderFetchCalls.Reply reply) {
-    return appendAll(receive(reply));
+    return prepare(reply).append();
+  }
+
+  /** Does the first half of {@link #append}, which writes no files. */
+  Unapplied prepare(LeaderFetchCalls.Reply reply) {
+    return new Unapplied(receive(reply));
   }
 
   /**
@@ -236,20 +296,10 @@ final class FetchRounds {
     Map<LogDir, Runnable> tasks = new LinkedHashMap<>();
     byDir.forEach((dir, received) -> {
       if (!writes.isWriting(dir)) {
-        tasks.put(dir, () -> flush(appendAll(received)));
+        tasks.put(dir, () -> flush(new Unapplied(received).append()));
       }
     });
     writes.run(tasks);
-  }
-
-  private List<LocalReplica> appendAll(List<Received> received) {
-    List<LocalReplica> appended = new ArrayList<>();
-    for (Received one : received) {
-      if (applyPart(one.followed(), one.requested(), one.part(), one.records()) == FollowerStep.APPENDED) {
-        appended.add(one.followed().replica);
-      }
-    }
-    return appended;
   }
 
   /** Splits a response into its partitions, and marks each of them for inclusion in a later request. */
@@ -257,7 +307,7 @@ final class FetchRounds {
     respondedMs = services.clock().millis();
     Integer copyBytes = reply.header().copyBytes();
     if (copyBytes != null) {
-      services.throttle().charge(leaderId, copyBytes);
+      services.throttle().charge(fetcher, copyBytes);
     }
     ByteBuffer batches = reply.batches();
     List<Received> received = new ArrayList<>();
@@ -275,7 +325,12 @@ final class FetchRounds {
       if (followed != null && requested != null) {
         followed.requested = null;
         toSend.add(followed.replica.id());
-        received.add(new Received(followed, requested, part, records));
+        ErrorCode error = part.error();
+        if (error == null || error == ErrorCode.OFFSET_TRIMMED) {
+          received.add(new Received(followed, response(requested, part, records), part.copyEnd()));
+        } else {
+          onRejected(followed, error);
+        }
       }
     }
     sessionContinues = reply.header().sessionGoesOn();
@@ -294,42 +349,53 @@ final class FetchRounds {
     }
   }
 
-  private FollowerStep applyPart(Followed followed, FollowerReplica.Position requested, FetchResponse.Partition part,
+  private void onRejected(Followed followed, ErrorCode error) {
+    LOG.debug("event=fetch_refused partition={} leader={} code={}", followed.replica.id(), leaderId, error);
+    boolean newLeader = error == ErrorCode.NOT_LEADER || error == ErrorCode.UNKNOWN_LEADER_EPOCH;
+    followed.backOff(services.clock().millis(), newLeader ? NEW_LEADER_BACKOFF_MS : Backoff.FIRST_MS);
+  }
+
+  private LeaderResponse response(FollowerReplica.Position requested, FetchResponse.Partition part,
       ByteBuffer records) {
-    ErrorCode error = part.error();
-    if (error != null && error != ErrorCode.OFFSET_TRIMMED) {
-      LOG.debug("event=fetch_refused partition={} leader={} code={}", followed.replica.id(), leaderId, error);
-      boolean newLeader = error == ErrorCode.NOT_LEADER || error == ErrorCode.UNKNOWN_LEADER_EPOCH;
-      followed.backOff(services.clock().millis(), newLeader ? NEW_LEADER_BACKOFF_MS : Backoff.FIRST_MS);
-      return FollowerStep.BACK_OFF;
-    }
     FetchResponse.Diverging diverging = part.diverging();
-    FollowerStep step = followed.replica.onFetchResponse(new LeaderResponse(requested.leaderEpoch(),
-        requested.fetchOffset(), requested.lastFetchedEpoch(), part.highWatermark(), part.logStartOffset(),
-        diverging == null ? null : new EpochEnd(diverging.epoch(), diverging.endOffset()), error != null, records,
-        Objects.requireNonNullElse(part.removalHorizon(), requested.leaderHorizon()),
-        services.session().metadataLevel() >= MetadataLevel.RELEASE_0_3, requested.producers()));
-    Long copyEnd = part.copyEnd();
-    if (copyEnd != null && step != FollowerStep.STALE) {
-      followed.replica.onCopyEndAssigned(copyEnd);
-    }
-    if (step == FollowerStep.BACK_OFF) {
-      followed.backOff(services.clock().millis(), Backoff.FIRST_MS);
-    } else {
-      followed.backoff.reset();
-    }
-    return step;
+    return new LeaderResponse(requested.leaderEpoch(), requested.fetchOffset(), requested.lastFetchedEpoch(),
+        part.highWatermark(), part.logStartOffset(),
+        diverging == null ? null : new EpochEnd(diverging.epoch(), diverging.endOffset()), part.error() != null,
+        records, Objects.requireNonNullElse(part.removalHorizon(), requested.leaderHorizon()),
+        services.session().metadataLevel() >= MetadataLevel.RELEASE_0_3, requested.producers());
+  }
+
+  private void apply(Received part, List<LocalReplica> appended) {
+    Followed followed = part.followed();
+    followed.replica.lock().run(() -> {
+      FollowerStep step = has(followed) ? followed.replica.onFetchResponse(part.response()) : FollowerStep.STALE;
+      Long copyEnd = part.copyEnd();
+      if (copyEnd != null && step != FollowerStep.STALE) {
+        followed.replica.onCopyEndAssigned(copyEnd);
+      }
+      if (step == FollowerStep.BACK_OFF) {
+        followed.backOff(services.clock().millis(), Backoff.FIRST_MS);
+      } else {
+        followed.backoff.reset();
+      }
+      if (step == FollowerStep.APPENDED) {
+        appended.add(followed.replica);
+      }
+    });
   }
 
   /** The fetch state of one partition, including its own back-off. */
   private static final class Followed {
     private final LocalReplica replica;
+    /** The last sequence number that any fetcher had taken when the partition was added. */
+    private final long addedAtSeq;
     private final Backoff backoff = new Backoff();
     private volatile long dueMs = Long.MIN_VALUE;
     /** The position last sent to the leader, or null once the leader has responded for this partition. */
     private FollowerReplica.@Nullable Position requested;
 
-    Followed(LocalReplica replica) {
+    Followed(LocalReplica replica, long addedAtSeq) {
+      this.addedAtSeq = addedAtSeq;
       this.replica = replica;
     }
 

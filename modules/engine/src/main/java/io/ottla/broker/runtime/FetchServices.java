@@ -32,7 +32,8 @@ record FetchServices(MonotonicClock clock, BrokerSession session, FetchSettings 
    * @param flushBeforeAck whether fetched records are flushed before the next fetch
    * @param severalDirectories whether the broker has more than one log directory, so that a fetcher must not block in
    *     any of them
+   * @param fetchers the number of fetchers for the in-sync replicas of one leader, and also for its other replicas
    */
   record FetchSettings(int maxWaitMs, int maxPartitionBytes, int maxBytes, boolean flushBeforeAck,
-      boolean severalDirectories) {}
+      boolean severalDirectories, int fetchers) {}
 }

@@ -24,7 +24,7 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The leader's side of an incremental fetch session with one follower, similar to KIP-227. The session holds the
+ * The leader's side of an incremental fetch session with one fetcher, similar to KIP-227. The session holds the
  * partitions that the follower has requested and that have had no update yet. Requests and responses list only the
  * partitions that have changed, so idle partitions do not slow down busy ones.
  *
@@ -100,7 +100,8 @@ final class FetchSession {
 
   /** Returns the time until this request's response may have throttled records, or the maximum if it cannot. */
   private synchronized long throttleWaitMs(FetchRequest request) {
-    return request.copyBytes() == null || throttled.isEmpty() ? Long.MAX_VALUE : throttle.acquire(request.brokerId());
+    return request.copyBytes() == null || throttled.isEmpty() ? Long.MAX_VALUE
+        : throttle.acquire(FetcherId.of(request));
   }
 
   /** Returns how many bytes of throttled records both brokers allow in one response. */
@@ -277,7 +278,7 @@ final class FetchSession {
     }
     withRecords.forEach(one -> one.partition().served(request.brokerId(), served.incrementAndGet(), one.bytes()));
     if (copyBytes > 0) {
-      throttle.charge(request.brokerId(), copyBytes);
+      throttle.charge(FetcherId.of(request), copyBytes);
     }
     return new FetchReply(parts, sessionContinues, copyBytes);
   }

@@ -23,7 +23,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The replica fetcher for one leader. It runs {@link FetchRounds} with one request at a time on a platform thread.
+ * A replica fetcher for one leader. It runs {@link FetchRounds} with one request at a time on a platform thread.
  * While responses are small and the disk is fast, the rounds continue in the {@link EventLoop}, and the thread sleeps
  * until a round needs it.
  */
@@ -33,6 +33,7 @@ final class FetcherLoop implements AutoCloseable {
   private static final int RESPONSE_GRACE_MS = 1_500;
 
   private final int leaderId;
+  private final boolean usesEventLoop;
   private final FetchServices services;
   private final FetchRounds rounds;
   private final Backoff leaderBackoff = new Backoff();
@@ -55,11 +56,12 @@ final class FetcherLoop implements AutoCloseable {
   /** An in-flight fetch request. */
   private record Call(Endpoint leader, FetchRequest request, CompletableFuture<LeaderFetchCalls.Reply> reply) {}
 
-  FetcherLoop(int leaderId, FetchServices services) {
-    this.leaderId = leaderId;
+  FetcherLoop(FetcherId id, FetchServices services, FetchHealth health) {
+    this.leaderId = id.peer();
+    this.usesEventLoop = !id.catchesUp() && !services.settings().severalDirectories();
     this.services = services;
-    this.rounds = new FetchRounds(leaderId, services);
-    this.thread = new Thread(this::run, "ottla-fetcher-" + leaderId);
+    this.rounds = new FetchRounds(id, services, health);
+    this.thread = new Thread(this::run, "ottla-fetcher-" + leaderId + "-" + id.number());
   }
 
   FetchRounds rounds() {
@@ -79,6 +81,12 @@ final class FetcherLoop implements AutoCloseable {
   void remove(TopicIdPartition id) {
     rounds.remove(id);
     wakeups.release(); // the loop may have just counted this partition and have no other reason to wake up
+  }
+
+  /** See {@link FetchRounds#endSession}. */
+  void endSession() {
+    rounds.endSession();
+    wakeups.release();
   }
 
   private void wake() {
@@ -104,8 +112,8 @@ final class FetcherLoop implements AutoCloseable {
     }
     services.calls().fetch(current.leader(), new FetchRequest(request.clusterId(), request.brokerId(),
         request.brokerEpoch(), services.nextRequestSeq(), 0, 1, request.maxBytes(), List.of(),
-        new FetchRequest.Session(session.id(), FetchRequest.Session.HURRY), null, request.declinesConsumers()),
-        Duration.ofMillis(RESPONSE_GRACE_MS));
+        new FetchRequest.Session(session.id(), FetchRequest.Session.HURRY, session.fetcher()), null,
+        request.declinesConsumers()), Duration.ofMillis(RESPONSE_GRACE_MS));
   }
 
   @Override
@@ -161,7 +169,7 @@ final class FetcherLoop implements AutoCloseable {
     long nowMs = services.clock().millis();
     FetchRequest request = rounds.next(nowMs);
     if (request == null) {
-      continuation.complete(() -> Math.max(1, rounds.nextDueMs(nowMs) - nowMs));
+      continuation.complete(() -> rounds.isEmpty() ? Long.MAX_VALUE : Math.max(1, rounds.nextDueMs(nowMs) - nowMs));
       return;
     }
     Optional<Endpoint> leader = services.endpoints().apply(leaderId);
@@ -178,7 +186,7 @@ final class FetcherLoop implements AutoCloseable {
         return;
       }
       leaderBackoff.reset();
-      if (services.settings().severalDirectories() || request.requestsProducers() || !isShort(reply)
+      if (!usesEventLoop || request.requestsProducers() || !isShort(reply)
           || !services.loop().offer(() -> step(continuation, () -> appendInLoop(reply, continuation)))) {
         continuation.complete(() -> apply(reply));
       }
@@ -243,7 +251,12 @@ final class FetcherLoop implements AutoCloseable {
   }
 
   private void appendInLoop(LeaderFetchCalls.Reply reply, CompletableFuture<Continuation> continuation) {
-    List<LocalReplica> appended = rounds.append(reply);
+    FetchRounds.Unapplied response = rounds.prepare(reply);
+    if (response.needsOwnFlushes()) {
+      continuation.complete(() -> flush(response.append()));
+      return;
+    }
+    List<LocalReplica> appended = response.append();
     boolean quick = !services.settings().flushBeforeAck()
         || appended.stream().allMatch(replica -> replica.dir().flushLoop().isQuick());
     if (quick && services.loop().inEventLoop()) {

@@ -1,69 +1,105 @@
 package io.ottla.broker.runtime;
 
+import io.ottla.broker.partition.LocalReplica;
+import io.ottla.common.id.TopicIdPartition;
+import io.ottla.common.metadata.MetadataLevel;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.SortedMap;
 import java.util.TreeMap;
-import java.util.concurrent.ConcurrentSkipListMap;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Consumer;
+import java.util.function.IntSupplier;
 
-import io.ottla.broker.partition.LocalReplica;
-import io.ottla.common.id.TopicIdPartition;
-
-/** Manages one replica fetcher per leader, like Kafka's {@code ReplicaFetcherManager}. Thread-safe. */
+/**
+ * Assigns the followers to replica fetchers, like Kafka's {@code ReplicaFetcherManager}. Replicas outside the ISR have
+ * separate fetchers, so that producers do not wait for their backlog. Thread-safe.
+ */
 final class Fetchers implements AutoCloseable {
   private final FetchServices services;
+  private final IntSupplier metadataLevel;
   private final Consumer<FetcherLoop> starter;
-  private final SortedMap<Integer, FetcherLoop> loops = new ConcurrentSkipListMap<>();
-  private final Map<TopicIdPartition, Integer> leaders = new HashMap<>();
+  private final SortedMap<FetcherId, FetcherLoop> loops = new TreeMap<>();
+  private final Map<Integer, FetchHealth> healthByLeader = new ConcurrentHashMap<>();
+  private final Map<TopicIdPartition, FetcherId> assigned = new HashMap<>();
   private boolean closed;
 
   /**
+   * @param metadataLevel returns the level of the metadata that the replicas are applying
    * @param starter starts a new fetcher's thread; a simulation drives the fetcher itself instead
    */
-  Fetchers(FetchServices services, Consumer<FetcherLoop> starter) {
+  Fetchers(FetchServices services, IntSupplier metadataLevel, Consumer<FetcherLoop> starter) {
     this.services = services;
+    this.metadataLevel = metadataLevel;
     this.starter = starter;
+  }
+
+  /** Returns the effective value of {@code num.replica.fetchers}. */
+  static int count(int configured, int cpus) {
+    return configured > 0 ? configured : Math.clamp(cpus / 4, 1, 8);
   }
 
   BrokerThrottle throttle() {
     return services.throttle();
   }
 
-  /** Returns the fetchers by the id of the leader that they fetch from. */
-  synchronized SortedMap<Integer, FetcherLoop> loops() {
+  synchronized SortedMap<FetcherId, FetcherLoop> loops() {
     return new TreeMap<>(loops);
   }
 
   /** Returns whether the leader responds on time. Takes no lock. */
   boolean isResponding(int leaderId) {
-    FetcherLoop loop = loops.get(leaderId);
-    return loop == null || loop.rounds().isResponding(); // a new follower's fetcher starts after its role
+    FetchHealth health = healthByLeader.get(leaderId);
+    return health == null || health.isResponding(); // a new follower's fetcher starts after its role
   }
 
-  /** Starts fetching each replica from its leader. Replicas of one leader are added together to share a request. */
+  /** Starts fetching each replica from its leader. Replicas of one fetcher are added together to share a request. */
   synchronized void follow(Map<LocalReplica, Integer> leaderOf) {
     if (closed) {
       return;
     }
-    SortedMap<Integer, List<LocalReplica>> byLeader = new TreeMap<>();
+    SortedMap<FetcherId, List<LocalReplica>> byFetcher = new TreeMap<>();
     leaderOf.forEach((replica, leaderId) -> {
+      FetcherId next = fetcherOf(replica, leaderId);
+      FetcherId before = assigned.get(replica.id());
       stopFollowing(replica.id());
-      leaders.put(replica.id(), leaderId);
-      byLeader.computeIfAbsent(leaderId, id -> new ArrayList<>()).add(replica);
+      if (before != null && before.peer() == next.peer() && !before.equals(next)) {
+        Objects.requireNonNull(loops.get(before)).endSession();
+      }
+      assigned.put(replica.id(), next);
+      byFetcher.computeIfAbsent(next, _ -> new ArrayList<>()).add(replica);
     });
-    byLeader.forEach((leaderId, replicas) -> loops.computeIfAbsent(leaderId, id -> {
-      FetcherLoop loop = new FetcherLoop(id, services);
-      starter.accept(loop);
-      return loop;
-    }).add(replicas));
+    byFetcher.forEach((id, replicas) -> loops.computeIfAbsent(id, this::start).add(replicas));
   }
 
-  /** Stops fetching a partition. The replica ignores any in-flight response, because its role has changed. */
+  /** Returns whether a follower must be passed to {@link #follow} again, because the ISR or the level has changed. */
+  synchronized boolean needsOtherFetcher(LocalReplica replica) {
+    FetcherId current = assigned.get(replica.id());
+    return current != null && !current.equals(fetcherOf(replica, current.peer()));
+  }
+
+  private FetcherId fetcherOf(LocalReplica replica, int leaderId) {
+    // An older leader keeps one session for each follower, so two fetchers would keep ending each other's sessions.
+    return metadataLevel.getAsInt() < MetadataLevel.RELEASE_0_4 ? new FetcherId(leaderId, 0)
+        : FetcherId.of(leaderId, replica.id(), replica.isInIsr(), services.settings().fetchers());
+  }
+
+  private FetcherLoop start(FetcherId id) {
+    FetchHealth health = healthByLeader.computeIfAbsent(id.peer(), _ -> new FetchHealth());
+    FetcherLoop loop = new FetcherLoop(id, services, health);
+    if (!id.catchesUp()) {
+      health.watch(loop.rounds());
+    }
+    starter.accept(loop);
+    return loop;
+  }
+
+  /** Stops fetching a partition. The fetcher ignores the partition in any in-flight response. */
   synchronized void stopFollowing(TopicIdPartition id) {
-    Integer before = leaders.remove(id);
+    FetcherId before = assigned.remove(id);
     FetcherLoop loop = before == null ? null : loops.get(before);
     if (loop != null) {
       loop.remove(id);
@@ -72,7 +108,7 @@ final class Fetchers implements AutoCloseable {
 
   @Override
   public void close() {
-    Map<Integer, FetcherLoop> running;
+    Map<FetcherId, FetcherLoop> running;
     synchronized (this) {
       closed = true;
       running = new HashMap<>(loops);

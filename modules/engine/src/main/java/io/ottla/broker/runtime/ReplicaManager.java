@@ -172,10 +172,12 @@ public final class ReplicaManager implements PartitionService, BrokerStates, Aut
   private Workers threads(Parts parts, boolean sync) {
     BrokerSettings settings = parts.settings();
     FetchSettings fetching = new FetchSettings(settings.fetchWaitMs(), settings.fetchMaxBytes(),
-        settings.fetchResponseMaxBytes(), sync, parts.dirs().size() > 1);
+        settings.fetchResponseMaxBytes(), sync, parts.dirs().size() > 1,
+        Fetchers.count(settings.replicaFetchers(), Runtime.getRuntime().availableProcessors()));
     Fetchers threads = new Fetchers(new FetchServices(parts.clock(), session, fetching, parts.leaders(),
         this::internalEndpoint, new AtomicLong(), parts.fatal(), parts.memory(), parts.loop(),
-        BrokerThrottle.receiving(session.brokerId(), () -> metadata().image(), parts.clock())), FetcherLoop::start);
+        BrokerThrottle.receiving(session.brokerId(), () -> metadata().image(), parts.clock())),
+        () -> metadata().image().level(), FetcherLoop::start);
     return new Workers(new Purgatory(), replica -> replica.dir().flushLoop().request(replica, parts.loop()),
         isrLoop::send,
         threads,

@@ -133,6 +133,28 @@ class FetcherSessionTest {
     }
   }
 
+  @Test
+  void aLogStartIsNotMovedInTheEventLoop() throws Exception {
+    UUID topic = log.create("t", 1, 1, 2);
+    log.change(topic, 0, List.of(1, 2), 2);
+    int epoch = log.image().partition(topic, 0).orElseThrow().leaderEpoch();
+    assertThat(loop.maySleep()).isTrue();
+    MemoryDisk disk = new MemoryDisk();
+    try (TestHost follower = new TestHost(root, calls(), loop, disk)) {
+      follower.manager.metadata().onDelta(MetadataDelta.between(MetadataImage.EMPTY, log.image()));
+      Call call = settled();
+      CompletableFuture<Boolean> flushedInLoop = new CompletableFuture<>();
+      disk.duringNextForce(() -> flushedInLoop.complete(loop.inEventLoop()));
+      BatchBuilder batch = new BatchBuilder(64);
+      batch.add(1, null, new byte[1], List.of());
+      ByteBuffer bytes = batch.build().putLong(0, 0).putInt(LEADER_EPOCH_AT, epoch);
+      call.answer().complete(new LeaderFetchCalls.Reply(new FetchResponse(
+          List.of(new FetchResponse.Partition(topic, 0, null, epoch, 1, 1, null, bytes.remaining())), true), bytes));
+      assertThat(next().request().partitions().getFirst().logStartOffset()).isEqualTo(1);
+      assertThat(flushedInLoop).isCompletedWithValue(false);
+    }
+  }
+
   /** Cutting a log forces several files. */
   @Test
   void anAnswerThatCutsALogIsNotAppliedInTheEventLoop() throws Exception {

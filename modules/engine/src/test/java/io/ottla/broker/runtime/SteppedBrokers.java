@@ -6,6 +6,7 @@ import io.ottla.broker.catalog.CatalogOf;
 import io.ottla.broker.catalog.MetadataLog;
 import io.ottla.broker.lifecycle.Leases;
 import io.ottla.broker.log.MemoryDisk;
+import io.ottla.broker.log.port.LogDirectory;
 import io.ottla.broker.partition.AppendOutcome;
 import io.ottla.broker.partition.LocalReplica;
 import io.ottla.common.id.TopicIdPartition;
@@ -58,10 +59,15 @@ abstract class SteppedBrokers {
 
   void start(int id) throws InterruptedException {
     brokers.put(id, TestHost.stepped(id, log.image().broker(id).orElseThrow().brokerEpoch(),
-        disks.computeIfAbsent(id, _ -> new MemoryDisk()), () -> nowMs));
+        decorate(id, disks.computeIfAbsent(id, _ -> new MemoryDisk())), this::readClock));
     Leases.grant(broker(id).session);
     Leases.confirmTime(broker(id).clock);
     publish();
+  }
+
+  /** Lets a test observe the disk of a broker. */
+  LogDirectory decorate(int id, LogDirectory disk) {
+    return disk;
   }
 
   void stop(int id) {
@@ -74,6 +80,10 @@ abstract class SteppedBrokers {
     log.add(BrokerChange.fence(id, log.image().broker(id).orElseThrow().brokerEpoch()));
     log.register(id);
     start(id);
+  }
+
+  long readClock() {
+    return nowMs;
   }
 
   TestHost broker(int id) {
@@ -132,7 +142,11 @@ abstract class SteppedBrokers {
   }
 
   FetchRounds rounds(int follower, int leader) {
-    return Objects.requireNonNull(Objects.requireNonNull(broker(follower).fetchers).loops().get(leader)).rounds();
+    return rounds(follower, new FetcherId(leader, 0));
+  }
+
+  FetchRounds rounds(int follower, FetcherId id) {
+    return Objects.requireNonNull(Objects.requireNonNull(broker(follower).fetchers).loops().get(id)).rounds();
   }
 
   CompletableFuture<FetchReply> send(int leader, FetchRequest one, int waitMs) {
@@ -141,16 +155,20 @@ abstract class SteppedBrokers {
         HeldMemory.unlimited());
   }
 
+  LeaderFetchCalls.Reply exchange(int leader, FetchRequest request) {
+    FetchReply reply = send(leader, request, 0).join();
+    ByteBuffer records = ByteBuffer.allocate(reply.records().stream().mapToInt(ByteBuffer::remaining).sum());
+    reply.records().forEach(one -> records.put(one.duplicate()));
+    return new LeaderFetchCalls.Reply(reply.header(), records.flip());
+  }
+
   /** Lets each fetcher do one round in each step. */
   void run(long ms) {
     for (long end = nowMs + ms; nowMs < end; nowMs += STEP_MS) {
-      brokers.values().forEach(follower -> Objects.requireNonNull(follower.fetchers).loops().forEach((leader, loop) -> {
+      brokers.values().forEach(follower -> Objects.requireNonNull(follower.fetchers).loops().forEach((id, loop) -> {
         FetchRequest request = loop.rounds().next(nowMs);
         if (request != null) {
-          FetchReply reply = send(leader, request, 0).join();
-          ByteBuffer records = ByteBuffer.allocate(reply.records().stream().mapToInt(ByteBuffer::remaining).sum());
-          reply.records().forEach(one -> records.put(one.duplicate()));
-          loop.rounds().flush(loop.rounds().append(new LeaderFetchCalls.Reply(reply.header(), records.flip())));
+          loop.rounds().flush(loop.rounds().append(exchange(id.peer(), request)));
         }
       }));
     }

@@ -186,9 +186,9 @@ final class TestHost implements AutoCloseable {
 
   private Fetchers steppedFetchers() {
     return new Fetchers(new FetchServices(clock, session,
-        new FetchServices.FetchSettings(500, 1 << 20, 10 << 20, true, false), NOBODY, _ -> Optional.empty(),
+        new FetchServices.FetchSettings(500, 1 << 20, 10 << 20, true, false, 2), NOBODY, _ -> Optional.empty(),
         new AtomicLong(), failures::add, MemoryBudget.unlimited(), EventLoop.NONE,
-        BrokerThrottle.receiving(session.brokerId(), this::image, clock)), _ -> {});
+        BrokerThrottle.receiving(session.brokerId(), this::image, clock)), () -> image().level(), _ -> {});
   }
 
   private MetadataImage image() {

@@ -1,0 +1,257 @@
+package io.ottla.broker.runtime;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.ottla.broker.log.port.LogDirectory;
+import io.ottla.broker.partition.AppendOutcome;
+import io.ottla.broker.partition.LocalReplica;
+import io.ottla.common.id.TopicIdPartition;
+import io.ottla.common.metadata.ConfigResource;
+import io.ottla.common.metadata.MetadataLevel;
+import io.ottla.common.metadata.MetadataRecord.FeatureLevel;
+import io.ottla.common.metadata.settings.ThrottleConfigs;
+import io.ottla.common.record.BatchBuilder;
+import io.ottla.common.wire.replica.FetchRequest;
+import io.ottla.common.wire.replica.FetchResponse;
+import java.lang.reflect.Proxy;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.List;
+import java.util.Objects;
+import java.util.Set;
+import java.util.UUID;
+import java.util.concurrent.CompletableFuture;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.Test;
+
+/** How broker 2 divides its work among fetchers and threads, with {@code num.replica.fetchers=2}. */
+class FetchersTest extends SteppedBrokers {
+  /** The number of tasks in each call of {@link LogDirectory#concurrently} on broker 2. */
+  private final List<Integer> concurrentTasks = new ArrayList<>();
+  private long clockStepMs;
+
+  @Override
+  LogDirectory decorate(int id, LogDirectory disk) {
+    return (LogDirectory) Proxy.newProxyInstance(LogDirectory.class.getClassLoader(),
+        new Class<?>[] {LogDirectory.class}, (_, method, arguments) -> {
+          if (id == 2 && method.getName().equals("concurrently")) {
+            concurrentTasks.add(((Collection<?>) arguments[0]).size());
+          }
+          return method.invoke(disk, arguments);
+        });
+  }
+
+  @Override
+  long readClock() {
+    nowMs += clockStepMs;
+    return nowMs;
+  }
+
+  private void raiseLevel() {
+    log.add(new FeatureLevel(MetadataLevel.FEATURE, MetadataLevel.RELEASE_0_4));
+    publish();
+  }
+
+  private Set<FetcherId> fetchers() {
+    return Objects.requireNonNull(broker(2).fetchers).loops().keySet();
+  }
+
+  private FetchRounds fetcherOf(UUID topic, boolean inSync) {
+    return rounds(2, FetcherId.of(1, new TopicIdPartition(topic, 0), inSync, 2));
+  }
+
+  private FetchRequest next(FetchRounds fetcher) {
+    return Objects.requireNonNull(fetcher.next(nowMs));
+  }
+
+  private void round(FetchRounds fetcher) {
+    fetcher.flush(fetcher.append(exchange(1, next(fetcher))));
+  }
+
+  private UUID backlog() {
+    UUID topic = topic(1, 1, 1, 2, 3);
+    changeIsr(topic, 1, 1, 3);
+    IntStream.range(0, 9).forEach(_ -> append(topic, 0));
+    return topic;
+  }
+
+  @Test
+  void allReplicasShareOneFetcherUntilEveryLeaderKeepsSeveralSessions() {
+    topic(8, 1, 1, 2);
+    backlog();
+    assertThat(fetchers()).containsExactly(new FetcherId(1, 0));
+    raiseLevel();
+    assertThat(fetchers()).hasSize(3).contains(new FetcherId(1, 2)).anyMatch(FetcherId::catchesUp);
+  }
+
+  @Test
+  void aWriteIsAcknowledgedWhileTheResponseWithABacklogIsInFlight() {
+    raiseLevel();
+    UUID live = topic(1, 1, 1, 2);
+    UUID behind = backlog();
+    FetchRounds catchingUp = fetcherOf(behind, false);
+    LeaderFetchCalls.Reply inFlight = exchange(1, next(catchingUp));
+
+    CompletableFuture<AppendOutcome> write = append(live, 0);
+    round(fetcherOf(live, true));
+    round(fetcherOf(live, true));
+    assertThat(write).isCompleted();
+    assertThat(replica(1, live, 0).highWatermark()).isEqualTo(2);
+    assertThat(end(2, behind)).isEqualTo(1);
+
+    catchingUp.flush(catchingUp.append(inFlight));
+    assertThat(end(2, behind)).isEqualTo(10);
+    assertThat(exchange(1, next(catchingUp)).header().sessionGoesOn()).isTrue();
+  }
+
+  @Test
+  void aFetcherDoesNotApplyAResponseToAPartitionThatHasMoved() {
+    raiseLevel();
+    UUID topic = topic(1, 1, 1, 2, 3);
+    var _ = append(topic, 0);
+    FetchRounds old = fetcherOf(topic, true);
+    FetchRounds.Unapplied response = old.prepare(exchange(1, next(old)));
+    changeIsr(topic, 1, 1, 3);
+    assertThat(response.append()).isEmpty();
+    round(fetcherOf(topic, false));
+    assertThat(end(2, topic)).isEqualTo(2);
+  }
+
+  @Test
+  void theNewFetcherReportsRecordsSoonAfterTheOldOneHasFlushedThem() {
+    raiseLevel();
+    UUID topic = backlog();
+    FetchRounds old = fetcherOf(topic, false);
+    List<LocalReplica> unflushed = old.append(exchange(1, next(old)));
+    changeIsr(topic, 1, 1, 2, 3);
+    FetchRounds third = rounds(3, FetcherId.of(1, new TopicIdPartition(topic, 0), true, 2));
+    round(third);
+    round(third);
+
+    FetchRounds current = fetcherOf(topic, true);
+    FetchRequest early = next(current);
+    assertThat(early.maxWaitMs()).isEqualTo(5);
+    current.flush(current.append(exchange(1, early)));
+    assertThat(replica(1, topic, 0).highWatermark()).isEqualTo(1);
+    old.flush(unflushed);
+    round(current);
+    assertThat(replica(1, topic, 0).highWatermark()).isEqualTo(10);
+  }
+
+  /** Every 30 s, a request makes the leader record all positions that wait in its session again. */
+  @Test
+  void theOldSessionNeverReplacesTheProgressOfTheNewFetcher() {
+    raiseLevel();
+    UUID topic = topic(8, 1, 1, 2, 3);
+    changeIsr(topic, 1, 1, 3);
+    var _ = append(topic, 0);
+    round(fetcherOf(topic, false));
+    round(fetcherOf(topic, false));
+    nowMs += 30_000;
+    round(fetcherOf(topic, true));
+
+    changeIsr(topic, 1, 1, 2);
+    assertThat(replica(1, topic, 0).highWatermark()).isEqualTo(2);
+  }
+
+  @Test
+  void oneSilentFetcherStopsTheRedirectsBeforeItStopsTheReads() {
+    raiseLevel();
+    topic(8, 1, 1, 2);
+    FetchRounds healthy = rounds(2, 1);
+    assertThat(next(healthy).declinesConsumers()).isFalse();
+    nowMs += 2_500;
+    assertThat(next(healthy).declinesConsumers()).isTrue();
+    assertThat(broker(2).manager.isResponding(1)).isTrue();
+    nowMs += 2_000;
+    round(healthy);
+    assertThat(broker(2).manager.isResponding(1)).isFalse();
+  }
+
+  @Test
+  void concurrentFetchersShareTheThrottle() {
+    raiseLevel();
+    set(ConfigResource.broker(2), ThrottleConfigs.FOLLOWER_RATE.name(), 20_000);
+    addReplica(topic(8, 60, 1), 2);
+    List<FetchRounds> both = List.of(rounds(2, new FetcherId(1, 1)), rounds(2, new FetcherId(1, 3)));
+    for (long end = nowMs + 10_000; nowMs < end; nowMs += STEP_MS) {
+      List<FetchRequest> requests = both.stream().map(this::next).toList();
+      for (int i = 0; i < both.size(); i++) {
+        both.get(i).flush(both.get(i).append(exchange(1, requests.get(i))));
+      }
+    }
+    assertThat(broker(2).manager.throttleStats().received().bytes()).isBetween(190_000L, 210_000L);
+  }
+
+  @Test
+  void aLeaderLimitsTheSessionsOfAFollower() {
+    FetchRequest request = new FetchRequest("c", 2, 1, 1, 0, 1, 1, List.of(),
+        new FetchRequest.Session(1, 0, FetchRequest.Session.MAX_FETCHERS));
+    assertThatThrownBy(() -> exchange(1, request)).hasMessageContaining("between 0 and 31");
+  }
+
+  @Test
+  void theDefaultNumberOfFetchersFollowsTheCpus() {
+    assertThat(IntStream.of(2, 16, 64).map(cpus -> Fetchers.count(0, cpus))).containsExactly(1, 4, 8);
+    assertThat(Fetchers.count(3, 64)).isEqualTo(3);
+  }
+
+  @Test
+  void aLeaderThatReadsSlowlyRespondsWithTheRecordsThatItHas() {
+    UUID topic = topic(20, 0, 1, 2);
+    IntStream.range(0, 20).forEach(partition -> append(topic, partition));
+    FetchRequest request = next(rounds(2, 1));
+    clockStepMs = 100;
+    List<FetchResponse.Partition> parts = exchange(1, request).header().partitions();
+    assertThat(parts).hasSize(20).filteredOn(part -> part.recordsLength() > 0).hasSizeBetween(1, 6);
+  }
+
+  /** Applies the next response from a leader, and returns the number of partitions that were applied concurrently. */
+  private int appliedConcurrently(int leader) {
+    FetchRounds fetcher = rounds(2, leader);
+    FetchRounds.Unapplied response = fetcher.prepare(exchange(leader, next(fetcher)));
+    concurrentTasks.clear();
+    List<LocalReplica> appended = response.append();
+    int count = concurrentTasks.isEmpty() ? 0 : concurrentTasks.getFirst();
+    fetcher.flush(appended);
+    return count;
+  }
+
+  @Test
+  void truncationsAreConcurrentAndPlainAppendsNeedNoOtherThread() {
+    UUID topic = topic(20, 1, 1, 2, 3);
+    IntStream.range(0, 20).forEach(partition -> append(topic, partition));
+    assertThat(appliedConcurrently(1)).isZero();
+    assertThat(end(2, topic)).isEqualTo(2);
+
+    IntStream.range(0, 20).forEach(partition -> log.change(topic, partition, List.of(2, 3), 3));
+    publish();
+    assertThat(appliedConcurrently(3)).isEqualTo(20);
+    assertThat(end(2, topic)).isEqualTo(1);
+  }
+
+  @Test
+  void logStartsMoveConcurrently() {
+    UUID topic = topic(20, 2, 1, 2);
+    for (LocalReplica leader : broker(1).manager.hosted()) {
+      leader.changeLog(highWatermark -> leader.log().deletion().raiseLogStart(1, highWatermark) == 1);
+    }
+    assertThat(appliedConcurrently(1)).isEqualTo(20);
+    assertThat(replica(2, topic, 19).log().logStartOffset()).isEqualTo(1);
+  }
+
+  @Test
+  void segmentsRollConcurrently() {
+    UUID topic = topic(3, 0, 1, 2);
+    for (int rolls : List.of(0, 3)) {
+      for (int partition = 0; partition < 3; partition++) {
+        BatchBuilder batch = new BatchBuilder(64);
+        batch.add(System.currentTimeMillis(), null, new byte[600_000], List.of());
+        assertThat(broker(1).manager.append(new TopicIdPartition(topic, partition), batch.build(), 1, 60_000)).isDone();
+      }
+      assertThat(appliedConcurrently(1)).isEqualTo(rolls);
+    }
+    assertThat(end(2, topic)).isEqualTo(2);
+  }
+}
