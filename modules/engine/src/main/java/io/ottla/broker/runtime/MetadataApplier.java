@@ -424,6 +424,8 @@ public final class MetadataApplier implements MetadataListener {
           if (startsTiering && state.hasLeader() && state.leader() != session.brokerId()
               && state.isReplica(session.brokerId())) {
             newFollowers.put(hosted, state.leader()); // its waiting fetch may not ask for the leader's confirmation
+          } else if (fetchers.needsOtherFetcher(hosted)) {
+            newFollowers.put(hosted, state.leader());
           }
         }
         case IGNORED -> {
