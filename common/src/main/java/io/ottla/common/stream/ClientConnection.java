@@ -151,8 +151,6 @@ final class ClientConnection implements FrameWriter.Output, StreamLoop.Connectio
     SocketChannel opened = SocketChannel.open();
     channel = opened;
     opened.setOption(StandardSocketOptions.TCP_NODELAY, true);
-    // Keep the socket buffer small, because an urgent message cannot overtake data that is already in it.
-    opened.setOption(StandardSocketOptions.SO_SNDBUF, StreamServer.SEND_BUFFER_BYTES);
     opened.socket().connect(new InetSocketAddress(host, port), CONNECT_TIMEOUT_MS);
     return opened;
   }

@@ -30,7 +30,6 @@ public final class StreamServer implements InternalHandler {
   /** The header in the upgrade response that lists the header formats that the server accepts in addition to JSON. */
   static final String HEADERS = "Stream-Headers";
   static final String BINARY = "binary";
-  static final int SEND_BUFFER_BYTES = 256 * 1024;
 
   private final MemoryBudget memory;
   private final StreamLoop loop;
