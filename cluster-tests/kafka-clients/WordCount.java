@@ -1,6 +1,8 @@
+import java.time.Instant;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.stream.Stream;
 import org.apache.kafka.common.serialization.Serdes;
 import org.apache.kafka.streams.CloseOptions;
 import org.apache.kafka.streams.KafkaStreams;
@@ -14,6 +16,7 @@ import org.apache.kafka.streams.StreamsConfig;
  */
 public final class WordCount {
   public static void main(String[] args) throws Exception {
+    Thread.setDefaultUncaughtExceptionHandler((thread, failure) -> report(failure));
     var builder = new StreamsBuilder();
     builder.<String, String>stream(args[1] + "-input").flatMapValues(line -> List.of(line.split(" ")))
         .groupBy((key, word) -> word).count().toStream().mapValues(count -> count.toString()).to(args[1] + "-output");
@@ -29,7 +32,7 @@ public final class WordCount {
     }
     try (var streams = new KafkaStreams(builder.build(), new StreamsConfig(settings))) {
       streams.setUncaughtExceptionHandler(failure -> {
-        failure.printStackTrace();
+        report(failure);
         Runtime.getRuntime().halt(1);
         return null;
       });
@@ -38,5 +41,13 @@ public final class WordCount {
       streams.close(CloseOptions
           .groupMembershipOperation(CloseOptions.GroupMembershipOperation.LEAVE_GROUP));
     }
+  }
+
+  /** Prints one line for each cause, which the test's failure quotes first, and then the stack trace. */
+  private static void report(Throwable failure) {
+    Stream.iterate(failure, cause -> cause != null, Throwable::getCause).limit(10)
+        .forEach(cause -> System.err.println("FATAL " + Instant.now() + " " + cause.toString().replace('\n', ' ')
+            + " at " + Stream.of(cause.getStackTrace()).limit(3).toList()));
+    failure.printStackTrace();
   }
 }

@@ -45,7 +45,7 @@ class FaultInjectionIT {
       });
       Files.writeString(options.dataDir.resolve("verdict.json"), verdict.json() + "\n");
       System.out.print(verdict.text());
-      assertThat(verdict.isClean()).as(verdict.text()).isTrue();
+      assertThat(verdict.isClean()).withFailMessage(verdict::violationsText).isTrue();
       assertThatTheCheckerDetectsCorruptionsOf(history);
       failed = false;
     } finally {

@@ -45,7 +45,12 @@ public record Verdict(Map<String, Long> operations, Map<String, Long> faults, lo
     if (isClean()) {
       return text.append("every promise was kept\n").toString();
     }
-    text.append("BROKEN PROMISES ").append(counts).append('\n');
+    return text.append(violationsText()).toString();
+  }
+
+  /** Returns only the violations, for a failure message of which a build log may keep just the first lines. */
+  public String violationsText() {
+    StringBuilder text = new StringBuilder("BROKEN PROMISES ").append(counts).append('\n');
     violations.forEach(one -> text.append("  ").append(one.rule()).append(' ').append(one.evidence()).append('\n'));
     return text.toString();
   }

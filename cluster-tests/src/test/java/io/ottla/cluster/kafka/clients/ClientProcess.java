@@ -13,12 +13,14 @@ import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
+import java.util.stream.Collectors;
 
 /** A running third-party program. Its output goes to files, and every failure quotes the end of those files. */
 final class ClientProcess implements AutoCloseable {
   static final Duration LIMIT = Duration.ofMinutes(2);
   private static final String DONE = "done";
   private static final int QUOTED_CHARACTERS = 3_000;
+  private static final int QUOTED_FATAL_LINES = 10;
 
   private final String name;
   private final Path output;
@@ -81,9 +83,15 @@ final class ClientProcess implements AutoCloseable {
   }
 
   private AssertionError failure(String expectation) {
-    return new AssertionError("%s did not %s (%s).%nEnd of %s:%n%s%nEnd of %s:%n%s".formatted(name, expectation,
-        process.isAlive() ? "still running" : "exit status " + process.exitValue(), log, tail(log), output,
-        tail(output)));
+    return new AssertionError("%s did not %s (%s).%n%sEnd of %s:%n%s%nEnd of %s:%n%s".formatted(name, expectation,
+        process.isAlive() ? "still running" : "exit status " + process.exitValue(), fatalLines(), log, tail(log),
+        output, tail(output)));
+  }
+
+  /** Returns the lines that name an uncaught exception, whose stack trace can be longer than the quoted end. */
+  private String fatalLines() {
+    return read(log).lines().filter(line -> line.startsWith("FATAL ") || line.startsWith("Exception in thread "))
+        .limit(QUOTED_FATAL_LINES).map(line -> line + "\n").collect(Collectors.joining());
   }
 
   private static String tail(Path file) {
