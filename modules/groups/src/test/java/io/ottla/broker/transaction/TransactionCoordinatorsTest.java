@@ -35,6 +35,7 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Map;
 import java.util.OptionalLong;
 import java.util.PriorityQueue;
 import java.util.Queue;
@@ -191,6 +192,23 @@ class TransactionCoordinatorsTest {
 
     commit();
     assertThat(sent).hasSize(1);
+  }
+
+  /** Its successor may have raised the epoch, created the id or added the participant. */
+  @Test
+  void aReplacedCoordinatorWithAValidLeaseSendsNoFatalErrorToAProducer() {
+    Producer producer = committed(new TransactionCall.Init(ID, "", TIMEOUT_MS, null)).resultNow();
+    Producer next = new Producer(producer.id(), (short) (producer.epoch() + 1));
+
+    Map.of(ErrorCode.PRODUCER_FENCED, new TransactionCall.Join(ID, next, one, true),
+        ErrorCode.INVALID_PRODUCER_ID_MAPPING, new TransactionCall.Join("new", producer, one, true),
+        ErrorCode.INVALID_TXN_STATE, new TransactionCall.Join(ID, producer, one, false)).forEach((fatal, call) -> {
+          assertFailed(fatal, committed(call));
+
+          CompletableFuture<Long> response = send(call);
+          leadership.failWaits();
+          assertFailed(INDETERMINATE, response);
+        });
   }
 
   @Test

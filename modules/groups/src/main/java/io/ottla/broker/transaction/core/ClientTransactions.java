@@ -68,7 +68,7 @@ public final class ClientTransactions {
   /** @param origin the client's connection, or null if a broker adds the participants, as in KIP-890 */
   public CoordinatorResult<Long> add(String id, Producer producer, Participants participants,
       @Nullable RequestOrigin origin, Now now) {
-    return context.executeConfirmedIfAccepted(id, () -> {
+    return context.executeConfirmedIfFinal(id, () -> {
       checkId(id);
       Transaction value = current(id, producer);
       if (value.state().isPrepared()) {
@@ -93,7 +93,7 @@ public final class ClientTransactions {
 
   /** Returns the serial number of the producer's ongoing transaction, provided that it has these participants. */
   public CoordinatorResult<Long> verify(String id, Producer producer, Participants participants) {
-    return context.executeConfirmedIfAccepted(id, () -> {
+    return context.executeConfirmedIfFinal(id, () -> {
       Transaction value = current(id, producer);
       if (value.state() != TransactionState.ONGOING || !value.participants().containsAll(participants)) {
         throw ErrorCode.INVALID_TXN_STATE.exception("The partition or group is not part of an ongoing transaction.");

@@ -76,10 +76,11 @@ final class TransactionContext {
     return confirm(execute(id, operation));
   }
 
-  /** Like {@link #execute}, for an operation whose rejection is harmless if this coordinator has been replaced. */
-  <A> CoordinatorResult<A> executeConfirmedIfAccepted(String id, Supplier<A> operation) {
+  /** Like {@link #execute}, for an operation whose result is confirmed unless the client retries it. */
+  <A> CoordinatorResult<A> executeConfirmedIfFinal(String id, Supplier<A> operation) {
     CoordinatorResult<A> result = execute(id, operation);
-    return result.result() instanceof CoordinatorResult.Accepted ? confirm(result) : result;
+    boolean retried = result.result() instanceof CoordinatorResult.Rejected<A> rejected && rejected.error().retriable();
+    return retried ? result : confirm(result);
   }
 
   Producer newProducer(boolean forBroker) {

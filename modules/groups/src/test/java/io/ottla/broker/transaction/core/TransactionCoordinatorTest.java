@@ -281,13 +281,13 @@ class TransactionCoordinatorTest {
   void aResultThatHasItsOwnRecordOrIsHarmlessWhenOutdatedIsNotConfirmed() {
     Producer producer = ongoing();
     long before = log.size();
-    rejected(INVALID_TXN_STATE, core.clients().verify(ID, producer, SECOND));
     ok(core.describe(ID));
     ok(core.list(true));
     assertThat(log).hasSize((int) before);
 
     ok(add(producer, SECOND));
     ok(end(producer, true, false));
+    rejected(ErrorCode.CONCURRENT_TRANSACTIONS, add(producer, SECOND));
     assertThat(log).hasSize((int) before + 2);
   }
 
