@@ -222,7 +222,7 @@ final class QueuedProduce {
           && turn.shouldHold(e, heldMs)) {
         return false;
       }
-      reject(index, turn.onRejected(e));
+      reject(index, turn.onRejected(verification == null ? e : verification.forClient(index, batch, e)));
     } catch (RuntimeException e) {
       LOG.error("event=produce_failed topic={} partition={}", batch.topic(), batch.partition(), e);
       outcomes[index] = new AppendOutcome.Failed(ErrorCode.INTERNAL,

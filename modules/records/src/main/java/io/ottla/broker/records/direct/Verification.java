@@ -134,6 +134,16 @@ final class Verification {
   }
 
   /**
+   * Returns the error for a rejected batch. A batch is not verified if the log has its open transaction, but a
+   * truncation can remove that while the request waits. The client must then retry, so that the coordinator decides.
+   */
+  OttlaException forClient(int index, PartitionBatch batch, OttlaException error) {
+    return error.code() == ErrorCode.INVALID_TXN_STATE && batch.isTransactional() && !guards.containsKey(index)
+        ? ErrorCode.NOT_ENOUGH_REPLICAS.exception("The log changed, so the transaction must be verified again.")
+        : error;
+  }
+
+  /**
    * The batches are not appended, whatever the coordinator has done. Like Kafka, the broker reports a temporary failure
    * as NOT_ENOUGH_REPLICAS, which every producer retries without a metadata refresh.
    */

@@ -295,6 +295,37 @@ class TransactionalProduceTest {
     assertThat(openOffset()).isEqualTo(-1);
   }
 
+  /** A former leader has the original batch until it truncates its log. Kafka Streams stops after a final error. */
+  @ParameterizedTest
+  @CsvSource({"9", "11", "12"})
+  void aBatchIsRetriedIfATruncationRemovesItsOpenTransactionWhileItWaits(int version) {
+    client.hasLibraryName = true;
+    client.produceVersion = version;
+    broker.metadata.create("replicated", 1, 1, 2);
+    broker.host("replicated");
+    var original = client.begin(request("replicated", batch(7, 0)).setTransactionalId("tx"));
+    broker.runLoop();
+    verify(1);
+    broker.change("replicated", List.of(1, 2), 2, 1);
+    assertThat(original.join()).map(TestClient::error).containsExactly(Errors.REQUEST_TIMED_OUT);
+
+    var both = request("replicated", batch(7, 0)).setTransactionalId("tx");
+    both.topicData().add(request("t", batch(7, 0)).topicData().iterator().next().duplicate());
+    var waiting = client.begin(both);
+    broker.runLoop();
+    broker.log("replicated").truncation().truncateTo(0);
+    broker.change("replicated", List.of(1), 1, 1);
+    verify(1);
+
+    assertThat(error(waiting.join().getFirst())).isEqualTo(Errors.NOT_ENOUGH_REPLICAS);
+    assertThat(broker.log("replicated").logEndOffset()).isZero();
+    var retry = client.begin(request("replicated", batch(7, 0)).setTransactionalId("tx"));
+    broker.runLoop();
+    verify(1);
+    assertThat(retry.join()).map(TestClient::error).containsExactly(Errors.NONE);
+    assertThat(broker.values("replicated")).containsExactly("0");
+  }
+
   @Test
   void aRetryAfterTheMarkerIsRejectedWithoutOpeningATransaction() {
     open(0, 1);
