@@ -7,6 +7,7 @@ import java.util.List;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.LongAdder;
+import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.LongSupplier;
 
 /**
@@ -37,6 +38,7 @@ public final class ProducerBudget {
   private final AtomicInteger undoRecords = new AtomicInteger();
   private final LongAdder evictions = new LongAdder();
   private final LongAdder delays = new LongAdder();
+  private final ReentrantLock largeRecovery = new ReentrantLock();
   /** Whether the last {@link #evictionCutoff} found that the entries that must stay fill the limit. */
   private volatile boolean saturated;
 
@@ -95,6 +97,14 @@ public final class ProducerBudget {
   public long expiryCutoff() {
     long nowMs = nowMs();
     return nowMs - startedMs < Math.min(expiryMs / 2, MAX_STARTUP_GRACE_MS) ? NO_CUTOFF : nowMs - expiryMs;
+  }
+
+  /**
+   * Returns the lock that lets one log with many producers recover at a time. A recovery loads a whole snapshot before
+   * it can evict, and merges whole files of evicted entries. The budget covers neither.
+   */
+  ReentrantLock largeRecovery() {
+    return largeRecovery;
   }
 
   long expiryMs() {

@@ -33,17 +33,22 @@ final class ProducerRebuild {
   private final LeaderEpochCache epochs;
   private final ProducerBudget budget;
   private final ProducerTable table;
+  private final Runnable beforeLarge;
   private @Nullable String problem;
   private Snapshot derived = Snapshot.NONE;
 
-  /** @param table an empty table that no other thread reads, so that readers never see an intermediate state */
+  /**
+   * @param table an empty table that no other thread reads, so that readers never see an intermediate state
+   * @param beforeLarge runs before a large snapshot is loaded
+   */
   ProducerRebuild(PartitionDirectory directory, LogView view, LeaderEpochCache epochs, ProducerBudget budget,
-      ProducerTable table) {
+      ProducerTable table, Runnable beforeLarge) {
     this.directory = directory;
     this.view = view;
     this.epochs = epochs;
     this.budget = budget;
     this.table = table;
+    this.beforeLarge = beforeLarge;
   }
 
   /**
@@ -94,7 +99,7 @@ final class ProducerRebuild {
     try {
       // A snapshot from a larger heap may be too large to load. Batch headers are read instead.
       return ProducerSnapshots.read(directory, offset, Math.max(SMALL_SNAPSHOT, 2 * budget.hardLimitEntries()),
-          budget.nowMs());
+          budget.nowMs(), beforeLarge);
     } catch (IOException e) {
       LOG.warn("partition={} cannot read its producer snapshot at offset {}", directory.metadata().id(), offset, e);
       return null;

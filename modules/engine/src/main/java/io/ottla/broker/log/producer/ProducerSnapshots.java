@@ -25,6 +25,7 @@ import org.jspecify.annotations.Nullable;
 public final class ProducerSnapshots {
   /** The number of snapshots to keep, so that an older one is available if the newest is unusable. */
   public static final int KEPT = 3;
+  private static final int SMALL_FILE_BYTES = 64 * 1024;
   private static final String KIND = "producers";
   /** The kind of a snapshot with transactions. Versions without transactions ignore such a file. */
   private static final String TRANSACTIONAL_KIND = "transactional-producers";
@@ -140,10 +141,14 @@ public final class ProducerSnapshots {
    * Returns the snapshot at the offset, or null if its file is incomplete, corrupt or has too many producers.
    *
    * @param nowMs the limit for the times of the last writes, because the clock may have been wrong
+   * @param beforeLarge runs before a large file is loaded
    */
-  static @Nullable Snapshot read(PartitionDirectory directory, long offset, long maxProducers, long nowMs)
-      throws IOException {
+  static @Nullable Snapshot read(PartitionDirectory directory, long offset, long maxProducers, long nowMs,
+      Runnable beforeLarge) throws IOException {
     try (SegmentFile file = directory.open(SegmentNames.producers(offset))) {
+      if (file.size() > SMALL_FILE_BYTES) {
+        beforeLarge.run();
+      }
       return parse(new SnapshotText.Reader(file), offset, maxProducers, nowMs);
     } catch (IllegalArgumentException | IndexOutOfBoundsException e) {
       return null; // the checksum is at the end, so a corrupt line is parsed first

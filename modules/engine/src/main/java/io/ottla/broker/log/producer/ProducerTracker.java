@@ -43,6 +43,8 @@ public final class ProducerTracker {
   private static final long SNAPSHOT_BYTES_PER_PRODUCER = 256;
   /** How much of the log is searched for producers whose evicted entries are missing or truncated. */
   private static final long SEARCH_BYTES = 64L * 1024 * 1024;
+  /** The most evicted entries with which a log recovers without {@link ProducerBudget#largeRecovery}. */
+  private static final int FEW_EVICTED = 1024;
 
   private final PartitionDirectory directory;
   private final LeaderEpochCache epochs;
@@ -110,23 +112,30 @@ public final class ProducerTracker {
       ProducerBudget budget, long removalHorizon) throws IOException {
     ProducerTracker tracker = new ProducerTracker(directory, epochs, budget);
     try {
-      tracker.recover(view, removalHorizon);
+      tracker.recover(view, removalHorizon, budget.largeRecovery()::lock);
       return tracker;
     } catch (IOException | RuntimeException e) {
       tracker.release();
       throw e;
+    } finally {
+      while (budget.largeRecovery().isHeldByCurrentThread()) {
+        budget.largeRecovery().unlock();
+      }
     }
   }
 
-  private void recover(LogView view, long removalHorizon) throws IOException {
+  private void recover(LogView view, long removalHorizon, Runnable beforeLarge) throws IOException {
     long end = view.logEndOffset();
     needsDurableSnapshot = view.logStartOffset() > 0;
     List<String> names = directory.list();
-    ProducerRebuild rebuild = new ProducerRebuild(directory, view, epochs, budget, table);
+    ProducerRebuild rebuild = new ProducerRebuild(directory, view, epochs, budget, table, beforeLarge);
     rebuild.deriveStartIfNeeded(names);
     IncomingProducers.delete(directory, names);
     aborts.load(names);
     boolean intact = evicted.load(names, view, budget.nowMs());
+    if (evicted.count() > FEW_EVICTED) {
+      beforeLarge.run();
+    }
     Snapshot start = rebuild.nearest(snapshot -> snapshot.lastAbort() < view.segments()[0].baseOffset()
         || snapshot.lastAbort() <= aborts.lastOffset());
     aborts.truncate(start.offset());
@@ -303,7 +312,7 @@ public final class ProducerTracker {
   public void truncated(LogView view, long removalHorizon) throws IOException {
     long end = view.logEndOffset();
     ProducerTable scratch = new ProducerTable(budget, evicted);
-    ProducerRebuild rebuild = new ProducerRebuild(directory, view, epochs, budget, scratch);
+    ProducerRebuild rebuild = new ProducerRebuild(directory, view, epochs, budget, scratch, () -> {});
     rebuild.deriveStartIfNeeded(directory.list());
     ProducerStates rolledBack = undo.rollBack(states(), end);
     table.replace(rolledBack == null ? rebuilt(rebuild, scratch, view, removalHorizon) : rolledBack);
