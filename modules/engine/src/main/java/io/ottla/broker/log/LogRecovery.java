@@ -6,6 +6,7 @@ import io.ottla.broker.log.guard.GuardFile;
 import io.ottla.broker.log.guard.GuardTracker;
 import io.ottla.broker.log.port.PartitionDirectory;
 import io.ottla.broker.log.port.RecoveryPoint;
+import io.ottla.broker.log.port.StorageFullException;
 import io.ottla.broker.log.producer.IncomingProducers;
 import io.ottla.broker.log.producer.ProducerFiles;
 import io.ottla.broker.log.producer.ProducerTracker;
@@ -143,9 +144,12 @@ final class LogRecovery {
       recoveryPoint.lower(endOffset);
     }
     removeLeftovers();
-    Outcome again = unflushedTail != null && tailPolicy == UnflushedTailPolicy.COPY ? copy(unflushedTail) : null;
+    Outcome again = unflushedTail != null && tailPolicy != UnflushedTailPolicy.FLUSH ? copy(unflushedTail) : null;
     if (again != null) {
       return again.log() == null ? again : new Outcome(again.log(), report);
+    }
+    if (unflushedTail != null && tailPolicy == UnflushedTailPolicy.COPY_OR_FAIL) {
+      throw new StorageFullException("no disk space for a copy of the unflushed tail");
     }
     try {
       return new Outcome(truncateAndFlush(bytesTruncated), report);

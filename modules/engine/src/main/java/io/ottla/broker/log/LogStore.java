@@ -143,22 +143,41 @@ public final class LogStore implements AutoCloseable {
     }
   }
 
+  /**
+   * Recovers the logs concurrently. The temporary copies of their tails can fill the disk together, so a log that finds
+   * no space is recovered again afterwards, alone.
+   */
   private List<RecoveryReport> recover(List<PartitionDirectory> partitions, @Nullable String unreliableReason,
-      boolean cleanShutdown) {
+      boolean cleanShutdown) throws IOException {
     RecoveryProgress progress = new RecoveryProgress(directory.directoryId(), partitions.size(), defaults.budget());
     Map<TopicIdPartition, RecoveryReport> reports = new ConcurrentSkipListMap<>();
+    Consumer<RecoveryReport> done = report -> {
+      reports.put(report.id(), report);
+      progress.add(report);
+    };
+    UnflushedTailPolicy first = tailPolicy == UnflushedTailPolicy.COPY ? UnflushedTailPolicy.COPY_OR_FAIL : tailPolicy;
     directory.concurrently(partitions, recoveryThreads, partition -> {
       try {
-        String corruption = unreliableReason == null ? knownCorruption(partition) : unreliableReason;
-        RecoveryReport report = corruption == null ? open(partition, LogRecovery.OnCorruption.LEAVE, cleanShutdown)
-            : leaveClosed(partition, corruption);
-        reports.put(report.id(), report);
-        progress.add(report);
+        done.accept(recover(partition, unreliableReason, first, cleanShutdown));
+      } catch (StorageFullException e) {
+        LOG.debug("partition={} will be recovered alone: {}", partition.metadata().id(), e.getMessage());
       } catch (IOException e) {
         throw new LogFailedException("cannot open the logs", e);
       }
     });
+    for (PartitionDirectory partition : partitions) {
+      if (!reports.containsKey(partition.metadata().id())) {
+        done.accept(recover(partition, unreliableReason, tailPolicy, false));
+      }
+    }
     return List.copyOf(reports.values());
+  }
+
+  private RecoveryReport recover(PartitionDirectory partition, @Nullable String unreliableReason,
+      UnflushedTailPolicy policy, boolean cleanShutdown) throws IOException {
+    String corruption = unreliableReason == null ? knownCorruption(partition) : unreliableReason;
+    return corruption == null ? open(partition, LogRecovery.OnCorruption.LEAVE, policy, cleanShutdown)
+        : leaveClosed(partition, corruption);
   }
 
   /**
@@ -199,10 +218,10 @@ public final class LogStore implements AutoCloseable {
   }
 
   private RecoveryReport open(PartitionDirectory partition, LogRecovery.OnCorruption onCorruption,
-      boolean cleanShutdown) throws IOException {
+      UnflushedTailPolicy policy, boolean cleanShutdown) throws IOException {
     TopicIdPartition id = partition.metadata().id();
     LogRecovery.Outcome outcome = LogRecovery.open(partition, defaults, recoveryPoints.get(id), recoveryPoints.of(id),
-        journal, margin, onCorruption, tailPolicy, cleanShutdown);
+        journal, margin, onCorruption, policy, cleanShutdown);
     RecoveryReport report = outcome.report();
     if (outcome.log() == null) {
       corrupt.put(id, partition);
@@ -336,7 +355,7 @@ public final class LogStore implements AutoCloseable {
       throw new IllegalStateException(id + " is not corrupt");
     }
     try {
-      RecoveryReport report = open(partition, LogRecovery.OnCorruption.TRUNCATE, false);
+      RecoveryReport report = open(partition, LogRecovery.OnCorruption.TRUNCATE, tailPolicy, false);
       LOG.info("event=log_repaired partition={} logEndOffset={}", id, report.logEndOffset());
       partition.deleteCheckpoint(CORRUPTION_MARKER_FILE);
       return log(id).orElseThrow(() -> new IllegalStateException(id + " was not opened"));
