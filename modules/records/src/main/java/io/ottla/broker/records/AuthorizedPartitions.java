@@ -33,6 +33,7 @@ import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -169,9 +170,10 @@ public final class AuthorizedPartitions {
     return direct.producers(topic, partition);
   }
 
-  public CompletableFuture<Long> deleteRecords(String topic, int partition, long offset, long timeoutMs) {
+  /** Authorizes a deletion of records, and returns the action that starts it. Any thread may run the action. */
+  public Supplier<CompletableFuture<Long>> prepareDeletion(String topic, int partition, long offset, long timeoutMs) {
     require(DELETE, topic);
-    return AuditedChanges.run(context.caller(),
+    return () -> AuditedChanges.run(context.caller(),
         List.of("delete the records of " + topic + "-" + partition + " before offset " + offset),
         () -> direct.deleteRecords(topic, partition, offset, timeoutMs));
   }

@@ -14,6 +14,8 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
+import java.util.function.Supplier;
+import java.util.stream.Gatherers;
 import org.apache.kafka.common.IsolationLevel;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.message.DeleteRecordsRequestData.DeleteRecordsPartition;
@@ -53,6 +55,8 @@ public final class LogApis implements KafkaApi.Family {
   /** The memory for one producer in a DescribeProducers response, as objects and serialized. */
   private static final long PRODUCER_BYTES = 160;
   private static final long MAX_DELETION_WAIT_MS = 60_000;
+  /** Each deletion flushes several files. One request takes at most half of a log directory's permits for writes. */
+  private static final int CONCURRENT_DELETIONS = 16;
 
   private final RecordFacade recordFacade;
 
@@ -149,7 +153,7 @@ public final class LogApis implements KafkaApi.Family {
     AuthorizedPartitions partitions = recordFacade.forKafkaClient(call.context());
     DeleteRecordsResponseData response = new DeleteRecordsResponseData();
     long timeoutMs = Math.clamp(request.data().timeoutMs(), 0, MAX_DELETION_WAIT_MS);
-    List<Runnable> waits = new ArrayList<>();
+    List<Supplier<Runnable>> starts = new ArrayList<>();
     for (DeleteRecordsTopic topic : request.data().topics()) {
       DeleteRecordsTopicResult ofTopic = new DeleteRecordsTopicResult().setName(topic.name());
       // As in Kafka, the last entry of a partition applies. The response's hash table is very slow for equal keys.
@@ -159,9 +163,9 @@ public final class LogApis implements KafkaApi.Family {
         DeleteRecordsPartitionResult result =
             new DeleteRecordsPartitionResult().setPartitionIndex(one.partitionIndex());
         try {
-          CompletableFuture<Long> deleted =
-              partitions.deleteRecords(topic.name(), one.partitionIndex(), one.offset(), timeoutMs);
-          waits.add(() -> awaitDeletion(deleted, result));
+          Supplier<CompletableFuture<Long>> deletion =
+              partitions.prepareDeletion(topic.name(), one.partitionIndex(), one.offset(), timeoutMs);
+          starts.add(() -> startDeletion(deletion, result));
         } catch (OttlaException e) {
           failDeletion(result, e);
         }
@@ -169,8 +173,22 @@ public final class LogApis implements KafkaApi.Family {
       }
       response.topics().add(ofTopic);
     }
+    List<Runnable> waits =
+        starts.stream().gather(Gatherers.mapConcurrent(CONCURRENT_DELETIONS, Supplier::get)).toList();
     waits.forEach(Runnable::run);
     return new DeleteRecordsResponse(response);
+  }
+
+  /** Deletes the leader's records, and returns the action that waits for the followers and sets the result. */
+  private static Runnable startDeletion(Supplier<CompletableFuture<Long>> deletion,
+      DeleteRecordsPartitionResult result) {
+    try {
+      CompletableFuture<Long> deleted = deletion.get();
+      return () -> awaitDeletion(deleted, result);
+    } catch (OttlaException e) {
+      failDeletion(result, e);
+      return () -> {};
+    }
   }
 
   private static void awaitDeletion(CompletableFuture<Long> deleted, DeleteRecordsPartitionResult result) {

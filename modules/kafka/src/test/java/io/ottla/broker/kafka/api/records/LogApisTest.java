@@ -19,6 +19,7 @@ import io.ottla.common.record.BatchBuilder;
 import io.ottla.common.security.AclOperation;
 import io.ottla.common.security.PatternType;
 import io.ottla.common.security.Permission;
+import java.time.Duration;
 import java.util.Collections;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -101,6 +102,28 @@ class LogApisTest {
     request.topics().add(new TopicRequest().setName("t").setPartitionIndexes(List.of(0)));
     return client.send(request, 0, DescribeProducersResponse.class).join().data().topics().getFirst().partitions()
         .getFirst();
+  }
+
+  @Test
+  void aDeletionDoesNotWaitForTheOtherPartitionsOfItsRequest() {
+    broker.create("u", 1);
+    write("t", NOW);
+    write("u", NOW);
+    DeleteRecordsRequestData request = new DeleteRecordsRequestData();
+    List.of("t", "u").forEach(topic -> request.topics().add(
+        new DeleteRecordsTopic().setName(topic).setPartitions(List.of(new DeleteRecordsPartition().setOffset(1)))));
+    CompletableFuture<Boolean> secondFlushes = new CompletableFuture<>();
+    broker.disk.duringNextForce(() -> secondFlushes.complete(true));
+
+    CompletableFuture<DeleteRecordsResponse> response = new CompletableFuture<>();
+    broker.partition(broker.id("t", 0)).replica().changeLog(_ -> { // holds the lock of the first partition
+      Thread.startVirtualThread(() -> response.complete(client.send(request, 2, DeleteRecordsResponse.class).join()));
+      assertThat(secondFlushes).succeedsWithin(Duration.ofSeconds(20));
+      return false;
+    });
+
+    assertThat(response.join().data().topics()).hasSize(2)
+        .allSatisfy(topic -> assertThat(topic.partitions().find(0).lowWatermark()).isEqualTo(1));
   }
 
   @Test
