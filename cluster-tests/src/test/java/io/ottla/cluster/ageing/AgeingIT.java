@@ -41,7 +41,7 @@ class AgeingIT {
   private static final Usage TOPIC_TOLERANCE = new Usage(6_144, 80);
   /** The nodes are at different points between two snapshots. */
   private static final Usage METADATA_TOLERANCE = new Usage(4 * METADATA_SEGMENT_BYTES, 4);
-  /** A journal file keeps the size of its busiest second. */
+  /** A journal file keeps space for twice its last round. */
   private static final Usage JOURNAL_TOLERANCE = new Usage(1 << 20, 0);
   /** Less than one object for every second additional operation, with the default N. */
   private static final long OBJECT_TOLERANCE = 80;

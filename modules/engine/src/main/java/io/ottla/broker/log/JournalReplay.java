@@ -8,11 +8,13 @@ import io.ottla.broker.log.port.LogDirectory;
 import io.ottla.broker.log.port.PartitionDirectory;
 import io.ottla.broker.log.port.SegmentFile;
 import io.ottla.broker.log.port.StorageFullException;
+import io.ottla.broker.log.segment.BatchWalk;
 import io.ottla.broker.log.segment.SegmentNames;
 import io.ottla.broker.log.segment.SegmentSwap;
 import io.ottla.broker.log.segment.UnflushedTail;
 import io.ottla.common.id.TopicIdPartition;
 import io.ottla.common.record.BatchFormat;
+import io.ottla.common.record.MalformedBatchException;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.ByteBuffer;
@@ -236,6 +238,9 @@ final class JournalReplay implements AutoCloseable {
       ByteBuffer there = ByteBuffer.allocate(batches.remaining());
       segment.read(there, entry.position());
       int same = there.flip().mismatch(batches);
+      if (same >= 0 && same < there.limit() && isReplaced(segment, entry, same, recoveryPoint)) {
+        break;
+      }
       // A mismatch shows that the segment has not been flushed since this entry was written. Any acknowledged data
       // after this point is in later entries, so truncating is safe.
       if (same >= 0) {
@@ -249,6 +254,26 @@ final class JournalReplay implements AutoCloseable {
     }
     restoredBytes.add(restored);
     return from;
+  }
+
+  /**
+   * Returns whether the entry differs from an intact batch below the recovery point. The log was then truncated after
+   * the entry was written, and corruption has destroyed the cancellation.
+   */
+  private static boolean isReplaced(SegmentFile segment, Found entry, int sameBytes, long recoveryPoint)
+      throws IOException {
+    long firstOffset = BatchFormat.baseOffset(entry.batches(), 0);
+    BatchWalk walk = new BatchWalk(segment, entry.position(), segment.size());
+    for (long offset = firstOffset; offset < recoveryPoint && walk.next(); offset = walk.lastOffset() + 1) {
+      if (walk.endPosition() > (long) entry.position() + sameBytes) {
+        try {
+          return BatchFormat.baseOffset(walk.verified(), 0) == offset;
+        } catch (MalformedBatchException e) {
+          return false;
+        }
+      }
+    }
+    return false;
   }
 
   @Override
