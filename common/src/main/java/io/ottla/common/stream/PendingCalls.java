@@ -113,9 +113,18 @@ public final class PendingCalls implements FrameReader.Receiver {
   @Override
   public synchronized void progress(long id) {
     Call call = calls.get(id);
-    if (call != null && heardMs > call.startMs && ReplicaCalls.timesOutOnSilence(call.kind)) {
-      calls.put(id, new Call(id, call.kind, call.message, heardMs, call.timeoutMs, call.memory, call.response));
+    if (call != null) {
+      calls.put(id, afterProgress(call));
+    } else {
+      // Later responses wait behind the abandoned one in the socket buffers, and each retry would add another.
+      calls.replaceAll((_, other) -> other.id > id ? afterProgress(other) : other);
     }
+  }
+
+  private Call afterProgress(Call call) {
+    return heardMs > call.startMs && ReplicaCalls.timesOutOnSilence(call.kind)
+        ? new Call(call.id, call.kind, call.message, heardMs, call.timeoutMs, call.memory, call.response)
+        : call;
   }
 
   @Override

@@ -65,6 +65,23 @@ class PendingCallsTest {
   }
 
   @Test
+  void aFetchWaitsWhileAnAbandonedResponseOccupiesTheLink() {
+    call(calls, 0, 100, 1).cancel(false);
+    CompletableFuture<PeerResponse> fetch = Objects
+        .requireNonNull(calls.call(ReplicaCalls.FETCH, 0, 100, HeldMemory.unlimited(), ByteBuffer.allocate(1)));
+    call(calls, 0, 100, 1).cancel(false);
+    calls.heard(90);
+    calls.progress(1);
+    calls.expire(180);
+    assertThat(fetch).isNotDone();
+
+    calls.heard(180);
+    calls.progress(3); // later requests must not keep a lost fetch waiting forever
+    calls.expire(190);
+    assertThat(fetch).isCompletedExceptionally();
+  }
+
+  @Test
   void aForwardedReadKeepsItsDeadline() throws IOException {
     assertThat(receiveSlowly(ReplicaCalls.READ, 10)).isCompletedExceptionally();
   }
