@@ -1,9 +1,12 @@
 package io.ottla.cluster.faults.kinds;
 
+import io.ottla.broker.log.journal.CheckpointPolicy;
 import io.ottla.cluster.faults.CheckedRun;
 import io.ottla.cluster.faults.Fault;
 import io.ottla.cluster.faults.FaultContext;
+import io.ottla.cluster.kit.InternalApi;
 import io.ottla.cluster.kit.Node;
+import io.ottla.cluster.kit.UnansweredException;
 import io.ottla.cluster.kit.Waiting;
 import io.ottla.common.fault.StorageFaults;
 import io.ottla.common.http.FaultEndpoints;
@@ -77,9 +80,33 @@ final class DiskFaults {
       if (apply(context, victims, new StorageFaults(true, random.nextBoolean() ? 0 : 30, 0, false, false)).isEmpty()) {
         return Optional.empty();
       }
-      Waiting.pause(random.nextInt(1_500));
+      Waiting.pause(journalRoundMs(context, victims) + random.nextInt(1_500));
       context.run().threads().surge();
       return ProcessFaults.kill(context, victims);
+    }
+
+    /**
+     * Returns the longest journal round of the victims, assuming that all their logs are written. Segments stay
+     * unflushed for a round, and a node can lose only the writes that follow the injection.
+     */
+    private static long journalRoundMs(FaultContext context, List<Node> victims) {
+      int logs = victims.stream().filter(Node::isBroker).mapToInt(node -> replicas(context, node)).max().orElse(0);
+      long roundMs = 0;
+      while (!CheckpointPolicy.isDue(logs, roundMs, 0)) {
+        roundMs += 100;
+      }
+      CheckedRun.log("the power cut follows a journal round of " + roundMs + " ms for " + logs + " logs");
+      return roundMs;
+    }
+
+    private static int replicas(FaultContext context, Node broker) {
+      InternalApi api = context.cluster().internal();
+      try {
+        return (int) (api.metric(broker, "ottla_replicas{", "state=\"leader\"")
+            + api.metric(broker, "ottla_replicas{", "state=\"follower\""));
+      } catch (UnansweredException e) {
+        return 0; // the broker is still starting
+      }
     }
   }
 
