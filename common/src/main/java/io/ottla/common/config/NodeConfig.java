@@ -177,7 +177,8 @@ public record NodeConfig(
       @Name("num.replica.fetchers") @DefaultValue("0") @PositiveOrZero(message = "must be between 0 and 16")
       @Max(value = 16, message = "must be between 0 and 16")
       @Doc("The number of fetchers for the in-sync replicas that follow one leader. Replicas outside the ISR have as "
-          + "many again. 0 means a quarter of the CPUs, from 1 to 8. Below metadata level 5, all share one fetcher.")
+          + "many again. 0 means a quarter of the CPUs, from 1 to 8, but at most four for each GiB of heap. "
+          + "Below metadata level 5, all share one fetcher.")
       int replicaFetchers,
       @Name("log.segment.bytes") @DefaultValue("1073741824") @Positive(message = COUNT)
       @Doc("The size in bytes at which a partition log rolls to a new segment.") int segmentBytes,

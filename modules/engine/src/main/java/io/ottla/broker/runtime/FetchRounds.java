@@ -35,6 +35,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.IntSupplier;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -60,6 +61,7 @@ final class FetchRounds {
   private static final long STALLED_RETRY_MS = 100;
   /** The initial interval at which the fetcher reports a log again that another thread is flushing. */
   private static final long UNFLUSHED_RETRY_MS = 5;
+  private static final int MIN_RESPONSE_BYTES = 64 * 1024;
 
   private final FetcherId fetcher;
   private final int leaderId;
@@ -73,6 +75,8 @@ final class FetchRounds {
   /** The partitions whose last requested position was within a throttled copy. */
   private final SequencedSet<Followed> copying = new LinkedHashSet<>();
   private final FetchHealth health;
+  /** Returns the number of leaders for which this broker has fetchers. */
+  private final IntSupplier leaderCount;
   private final AtomicBoolean sessionEnded = new AtomicBoolean();
   /** The longest wait that the partitions in the request under construction allow. */
   private long maxWaitMs;
@@ -114,7 +118,8 @@ final class FetchRounds {
     }
   }
 
-  FetchRounds(FetcherId fetcher, FetchServices services, FetchHealth health) {
+  FetchRounds(FetcherId fetcher, FetchServices services, FetchHealth health, IntSupplier leaderCount) {
+    this.leaderCount = leaderCount;
     this.fetcher = fetcher;
     this.leaderId = fetcher.peer();
     this.health = health;
@@ -242,11 +247,15 @@ final class FetchRounds {
         throttleMs == 0 ? services.throttle().grant() : null, declinesConsumers());
   }
 
-  /** Returns the size limit of a response. If memory is low, more fetchers get smaller responses. */
+  /**
+   * Returns the size limit of a response. The budget does not count responses in transit, so the limits of all fetchers
+   * add up to at most four pages, which is half of the available memory.
+   */
   private int maxResponseBytes() {
     FetchSettings settings = services.settings();
-    return Math.min(settings.maxBytes(),
-        services.memory().open(MemoryUse.REPLICATION).page(Integer.MAX_VALUE) / settings.fetchers());
+    int page = services.memory().open(MemoryUse.REPLICATION).page(Integer.MAX_VALUE);
+    int share = page / settings.fetchers() / Math.ceilDiv(leaderCount.getAsInt(), 2);
+    return Math.min(settings.maxBytes(), Math.max(MIN_RESPONSE_BYTES, share));
   }
 
   /** Returns whether this broker would send consumers back to the leader, now or soon. */

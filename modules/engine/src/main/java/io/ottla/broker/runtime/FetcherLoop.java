@@ -18,6 +18,7 @@ import java.util.concurrent.CancellationException;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
+import java.util.function.IntSupplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -56,11 +57,11 @@ final class FetcherLoop implements AutoCloseable {
   /** An in-flight fetch request. */
   private record Call(Endpoint leader, FetchRequest request, CompletableFuture<LeaderFetchCalls.Reply> reply) {}
 
-  FetcherLoop(FetcherId id, FetchServices services, FetchHealth health) {
+  FetcherLoop(FetcherId id, FetchServices services, FetchHealth health, IntSupplier leaderCount) {
     this.leaderId = id.peer();
     this.usesEventLoop = !id.catchesUp() && !services.settings().severalDirectories();
     this.services = services;
-    this.rounds = new FetchRounds(id, services, health);
+    this.rounds = new FetchRounds(id, services, health, leaderCount);
     this.thread = new Thread(this::run, "ottla-fetcher-" + leaderId + "-" + id.number());
   }
 

@@ -19,6 +19,9 @@ import java.util.function.IntSupplier;
  * separate fetchers, so that producers do not wait for their backlog. Thread-safe.
  */
 final class Fetchers implements AutoCloseable {
+  /** Each fetcher can receive a whole batch whatever its size limit is, so a small heap allows few of them. */
+  private static final long HEAP_BYTES_PER_FETCHER = 256L << 20;
+
   private final FetchServices services;
   private final IntSupplier metadataLevel;
   private final Consumer<FetcherLoop> starter;
@@ -38,8 +41,8 @@ final class Fetchers implements AutoCloseable {
   }
 
   /** Returns the effective value of {@code num.replica.fetchers}. */
-  static int count(int configured, int cpus) {
-    return configured > 0 ? configured : Math.clamp(cpus / 4, 1, 8);
+  static int count(int configured, int cpus, long heapBytes) {
+    return configured > 0 ? configured : Math.clamp(Math.min(cpus / 4, heapBytes / HEAP_BYTES_PER_FETCHER), 1, 8);
   }
 
   BrokerThrottle throttle() {
@@ -89,7 +92,7 @@ final class Fetchers implements AutoCloseable {
 
   private FetcherLoop start(FetcherId id) {
     FetchHealth health = healthByLeader.computeIfAbsent(id.peer(), _ -> new FetchHealth());
-    FetcherLoop loop = new FetcherLoop(id, services, health);
+    FetcherLoop loop = new FetcherLoop(id, services, health, healthByLeader::size);
     if (!id.catchesUp()) {
       health.watch(loop.rounds());
     }

@@ -173,7 +173,8 @@ public final class ReplicaManager implements PartitionService, BrokerStates, Aut
     BrokerSettings settings = parts.settings();
     FetchSettings fetching = new FetchSettings(settings.fetchWaitMs(), settings.fetchMaxBytes(),
         settings.fetchResponseMaxBytes(), sync, parts.dirs().size() > 1,
-        Fetchers.count(settings.replicaFetchers(), Runtime.getRuntime().availableProcessors()));
+        Fetchers.count(settings.replicaFetchers(), Runtime.getRuntime().availableProcessors(),
+            Runtime.getRuntime().maxMemory()));
     Fetchers threads = new Fetchers(new FetchServices(parts.clock(), session, fetching, parts.leaders(),
         this::internalEndpoint, new AtomicLong(), parts.fatal(), parts.memory(), parts.loop(),
         BrokerThrottle.receiving(session.brokerId(), () -> metadata().image(), parts.clock())),

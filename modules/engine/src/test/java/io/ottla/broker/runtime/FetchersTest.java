@@ -3,14 +3,17 @@ package io.ottla.broker.runtime;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.ottla.broker.lifecycle.Leases;
 import io.ottla.broker.log.port.LogDirectory;
 import io.ottla.broker.partition.AppendOutcome;
 import io.ottla.broker.partition.LocalReplica;
 import io.ottla.common.id.TopicIdPartition;
+import io.ottla.common.memory.MemoryBudget;
 import io.ottla.common.metadata.ConfigResource;
 import io.ottla.common.metadata.MetadataLevel;
 import io.ottla.common.metadata.MetadataRecord.FeatureLevel;
 import io.ottla.common.metadata.settings.ThrottleConfigs;
+import io.ottla.common.process.EventLoop;
 import io.ottla.common.record.BatchBuilder;
 import io.ottla.common.wire.replica.FetchRequest;
 import io.ottla.common.wire.replica.FetchResponse;
@@ -18,10 +21,14 @@ import java.lang.reflect.Proxy;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
+import java.util.Random;
 import java.util.Set;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 
@@ -184,6 +191,103 @@ class FetchersTest extends SteppedBrokers {
     assertThat(broker(2).manager.throttleStats().received().bytes()).isBetween(190_000L, 210_000L);
   }
 
+  /** Returns the size limit of the responses from broker 1 if broker 2 follows this many leaders. */
+  private int responseLimit(int leaders, MemoryBudget memory) {
+    UUID topic = topic(leaders, 0, 1, 2);
+    try (Fetchers fetchers = new Fetchers(new FetchServices(this::readClock, broker(2).session,
+        new FetchServices.FetchSettings(500, 1 << 20, 32 << 20, true, false, 2), TestHost.NOBODY,
+        _ -> Optional.empty(), new AtomicLong(), broker(2).failures::add, memory, EventLoop.NONE,
+        BrokerThrottle.receiving(2, log::image, this::readClock)), () -> MetadataLevel.RELEASE_0_4, _ -> {})) {
+      IntStream.range(0, leaders).forEach(i -> fetchers.follow(Map.of(replica(2, topic, i), i + 1)));
+      return next(fetchers.loops().values().iterator().next().rounds()).maxBytes();
+    }
+  }
+
+  @Test
+  void theResponsesOfAllLeadersTogetherFitIntoHalfOfTheBudget() {
+    MemoryBudget memory = new MemoryBudget(100 << 20);
+    for (int leaders : List.of(2, 20)) {
+      assertThat(4L * leaders * responseLimit(leaders, memory)).isBetween(memory.limit() / 4, memory.limit() / 2);
+    }
+  }
+
+  @Test
+  void responsesKeepAMinimumSizeWithoutFreeMemory() {
+    assertThat(responseLimit(20, new MemoryBudget(0))).isEqualTo(64 * 1024);
+  }
+
+  /** Takes a fetcher through its rounds in single steps, so that a move can happen between any two of them. */
+  private final class Stepper {
+    private final FetchRounds fetcher;
+    private Runnable step = this::request;
+
+    Stepper(FetchRounds fetcher) {
+      this.fetcher = fetcher;
+    }
+
+    private void request() {
+      FetchRequest request = fetcher.next(nowMs);
+      if (request != null) {
+        step = () -> serve(request);
+      }
+    }
+
+    private void serve(FetchRequest request) {
+      LeaderFetchCalls.Reply reply = exchange(1, request);
+      step = () -> receive(reply);
+    }
+
+    private void receive(LeaderFetchCalls.Reply reply) {
+      FetchRounds.Unapplied response = fetcher.prepare(reply);
+      step = () -> write(response);
+    }
+
+    private void write(FetchRounds.Unapplied response) {
+      List<LocalReplica> appended = response.append();
+      step = () -> {
+        fetcher.flush(appended);
+        step = this::request;
+      };
+    }
+  }
+
+  @Test
+  void movesAtAnyStepNeitherCommitUnflushedRecordsNorStopTheReplication() {
+    raiseLevel();
+    UUID topic = topic(8, 1, 1, 2);
+    set(ConfigResource.CLUSTER, "min.insync.replicas", 2);
+    changeIsr(topic, 1, 1);
+    List<Stepper> both = List.of(new Stepper(fetcherOf(topic, true)), new Stepper(fetcherOf(topic, false)));
+    Random random = new Random(1);
+    for (int run = 0; run < 100; run++) {
+      for (int i = 0; i < 40; i++) {
+        switch (random.nextInt(12)) {
+          case 0 -> changeIsr(topic, 1, 1);
+          case 1 -> changeIsr(topic, 1, 1, 2);
+          case 2 -> {
+            nowMs += 30_000; // the leader records the waiting positions again
+            Leases.grant(broker(1).session);
+          }
+          case 3, 4 -> {
+            if (state(topic, 0).isr().contains(2)) {
+              var _ = append(topic, 0);
+            }
+          }
+          default -> {
+            Stepper one = both.get(random.nextInt(2));
+            IntStream.range(0, random.nextInt(1, 8)).forEach(_ -> one.step.run());
+          }
+        }
+        assertThat(replica(1, topic, 0).highWatermark())
+            .isLessThanOrEqualTo(replica(2, topic, 0).log().durableOffset());
+      }
+      changeIsr(topic, 1, 1, 2);
+      IntStream.range(0, 40).forEach(i -> both.get(i % 2).step.run());
+      assertThat(replica(1, topic, 0).highWatermark()).isEqualTo(end(1, topic));
+    }
+    assertThat(end(2, topic)).isGreaterThan(100);
+  }
+
   @Test
   void aLeaderLimitsTheSessionsOfAFollower() {
     FetchRequest request = new FetchRequest("c", 2, 1, 1, 0, 1, 1, List.of(),
@@ -192,9 +296,10 @@ class FetchersTest extends SteppedBrokers {
   }
 
   @Test
-  void theDefaultNumberOfFetchersFollowsTheCpus() {
-    assertThat(IntStream.of(2, 16, 64).map(cpus -> Fetchers.count(0, cpus))).containsExactly(1, 4, 8);
-    assertThat(Fetchers.count(3, 64)).isEqualTo(3);
+  void theDefaultNumberOfFetchersFollowsTheCpusAndTheHeap() {
+    assertThat(IntStream.of(2, 16, 64).map(cpus -> Fetchers.count(0, cpus, 8L << 30))).containsExactly(1, 4, 8);
+    assertThat(Fetchers.count(0, 64, 128L << 20)).isOne();
+    assertThat(Fetchers.count(3, 64, 128L << 20)).isEqualTo(3);
   }
 
   @Test
