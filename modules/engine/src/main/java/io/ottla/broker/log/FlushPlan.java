@@ -15,7 +15,8 @@ record FlushPlan(List<PartitionLog> journaled, List<PartitionLog> direct) {
   /** Journals larger tails too if their segments and the journal cannot all be flushed at once. */
   static FlushPlan of(Collection<PartitionLog> logs) {
     FlushPlan plan = split(logs, SMALL_TAIL_BYTES);
-    return plan.direct().size() < LogDirectory.CONCURRENCY ? plan : split(logs, JournalEntry.MAX_BATCH_BYTES);
+    int flushes = plan.direct().size() + (plan.journaled().isEmpty() ? 0 : 1);
+    return flushes <= LogDirectory.CONCURRENCY ? plan : split(logs, JournalEntry.MAX_BATCH_BYTES);
   }
 
   private static FlushPlan split(Collection<PartitionLog> logs, int maxTailBytes) {

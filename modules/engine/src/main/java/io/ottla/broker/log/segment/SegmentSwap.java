@@ -59,8 +59,7 @@ public final class SegmentSwap {
       directory.flush();
       return true;
     } catch (StorageFullException e) {
-      LOG.warn("partition={} has no disk space to copy its unflushed tail from offset {}; flushing it in place "
-          + "instead: {}",
+      LOG.warn("partition={} has no disk space to copy its unflushed tail from offset {}: {}",
           directory.metadata().id(), from.offset(), e.getMessage());
       directory.delete(name + SegmentNames.CLEANED_SUFFIX);
       return false;
