@@ -27,10 +27,11 @@ class NodeSettingsPageTest {
   private static final List<Subject> SUBJECTS = List.of(
       new Subject("Identity and listeners", "process|node|cluster|broker.rack|listeners|advertised|management"),
       new Subject("Controller quorum", "controller.quorum|metadata"),
-      new Subject("Storage", "durability|log.(dirs?|flush|segment|index)"),
+      new Subject("Storage", "durability|log.(dirs?|flush|segment|index|journal)|num.recovery"),
       new Subject("Compaction", "log.cleaner"),
       new Subject("Topic defaults", "default|min.insync|num.partitions|auto.create|unclean|message"),
-      new Subject("Replication and failover", "broker.(heartbeat|session)|replica|controlled|auto.leader|leader"),
+      new Subject("Replication and failover",
+          "broker.(heartbeat|session)|replica|num.replica|controlled|auto.leader|leader"),
       new Subject("Producers and transactions", "producer|idempotency|transaction|transactional"),
       new Subject("Consumer groups", "offsets|group|consumer"),
       new Subject("HTTP and webhooks", "http|console|webhook"),
