@@ -102,6 +102,16 @@ final class JournalCostTest {
   }
 
   @Test
+  void largeAppendsAreWrittenTwiceOnlyIfTheirFlushesCannotAllOverlap() {
+    List<PartitionLog> logs = start(33);
+    append(logs.subList(0, 32), 100_000);
+    assertThat(cost(() -> commit(logs.subList(0, 32)))).isEqualTo(new Cost(32, 1));
+    append(logs.subList(0, 32), 100_000);
+    append(logs.subList(32, 33), 100);
+    assertThat(cost(() -> commit(logs))).isEqualTo(new Cost(1, 1));
+  }
+
+  @Test
   void manyLargeAppendsShareOneFlush() {
     List<PartitionLog> logs = start(64);
     append(logs, 70_000);

@@ -1,6 +1,7 @@
 package io.ottla.broker.storage;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.ottla.broker.log.port.LogDirectory;
 import io.ottla.broker.log.port.NewPartition;
@@ -81,7 +82,8 @@ class ConcurrentStorageTest {
     try (LogDirectory directory =
         new IsolatedLogDirectory(FaultyLogDirectory.over(disk, faults), new DirectoryIo("dir"))) {
       List<PartitionDirectory> partitions = create(directory);
-      faults.storage(new StorageFaults(true, 0, 60_000, false, false));
+      // The delayed flushes fail before they reach their files, whose channels an interrupt could otherwise close.
+      faults.storage(new StorageFaults(true, 0, 60_000, true, false));
       Set<Thread> flushing = ConcurrentHashMap.newKeySet();
       Queue<SegmentFile> files = new ConcurrentLinkedQueue<>();
 
@@ -91,7 +93,7 @@ class ConcurrentStorageTest {
             files.add(file);
             file.append(ByteBuffer.allocate(3));
             flushing.add(Thread.currentThread());
-            file.flush();
+            assertThatThrownBy(file::flush).hasMessageContaining("injected fault");
           })), Thread::startVirtualThread);
       while (!flushed.isDone()
           && flushing.stream().filter(thread -> thread.getState() == Thread.State.TIMED_WAITING).count() < LOGS) {
@@ -99,6 +101,8 @@ class ConcurrentStorageTest {
       }
       flushing.forEach(Thread::interrupt); // ends the delays
       flushed.join();
+      faults.storage(StorageFaults.NONE);
+      directory.concurrently(files, file -> unchecked(file::flush));
 
       for (int i = 0; i < LOGS; i++) {
         assertThat(root.resolve(new UUID(1, 1) + "-" + i).resolve("a.log")).hasSize(3);
