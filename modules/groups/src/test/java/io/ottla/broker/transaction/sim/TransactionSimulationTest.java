@@ -22,7 +22,8 @@ import org.junit.jupiter.params.provider.EnumSource;
 import org.slf4j.LoggerFactory;
 
 class TransactionSimulationTest {
-  private static final SeedRange SEEDS = SeedRange.configured();
+  /** Only some runs end with removed markers, so five seeds are too few to check the coverage. */
+  private static final SeedRange SEEDS = SeedRange.configured().times(4);
   private static final DetectingSeeds DETECTING_SEEDS = new DetectingSeeds("transaction", 1_000);
   /** The seeds that have reported a bug, and were therefore also run without it. */
   private static final Set<Long> CONTROL_SEEDS = new HashSet<>();
