@@ -86,8 +86,8 @@ public final class RemoteUploads implements RemoteTask, AutoCloseable {
   }
 
   /** Uploads encrypt and checksum their bytes, so a large machine leaves half of its CPUs to the clients. */
-  static int workerCount(long heapBytes, int processors) {
-    return (int) Math.max(MIN_WORKERS, Math.min(heapBytes / HEAP_BYTES_PER_WORKER, processors / 2));
+  static int workerCount(long heapBytes, int cpus) {
+    return (int) Math.max(MIN_WORKERS, Math.min(heapBytes / HEAP_BYTES_PER_WORKER, cpus / 2));
   }
 
   public void start() {
