@@ -212,6 +212,19 @@ class TransactionCoordinatorsTest {
   }
 
   @Test
+  void aReplacedCoordinatorDoesNotFenceAnEpochThatItsSuccessorMayHaveAssigned() {
+    Producer producer = committed(new TransactionCall.Init(ID, "", TIMEOUT_MS, null)).resultNow();
+    TransactionCall.Init bump =
+        new TransactionCall.Init(ID, "", TIMEOUT_MS, new Producer(producer.id(), (short) (producer.epoch() + 1)));
+    assertFailed(ErrorCode.PRODUCER_FENCED, committed(bump));
+
+    CompletableFuture<Producer> response = send(bump);
+    leadership.failWaits();
+
+    assertFailed(INDETERMINATE, response);
+  }
+
+  @Test
   void theNextTransactionStartsAsSoonAsTheMarkersAreWritten() {
     CompletableFuture<Long> serial = committed(new TransactionCall.Join(ID, decided(one), one, true));
     assertThat(serial).isNotDone();

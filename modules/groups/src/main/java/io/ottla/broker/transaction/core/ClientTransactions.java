@@ -30,7 +30,7 @@ public final class ClientTransactions {
    * @param expected the caller's current producer, or null for a new instance
    */
   public CoordinatorResult<Producer> init(String id, String user, int timeoutMs, @Nullable Producer expected, Now now) {
-    return context.execute(id, () -> {
+    CoordinatorResult<Producer> result = context.execute(id, () -> {
       checkId(id);
       context.checkTimeout(timeoutMs);
       Transaction value = store.get(id);
@@ -53,6 +53,10 @@ public final class ClientTransactions {
               Transaction.empty(id, user, context.successor(value), expected, timeoutMs, value.serial(), now.epochMs()),
               now);
     });
+    // A replaced coordinator does not know the epochs that its successor has assigned.
+    boolean isFenced = result.result() instanceof CoordinatorResult.Rejected<Producer> rejected
+        && rejected.error() == ErrorCode.PRODUCER_FENCED;
+    return isFenced ? context.confirm(result) : result;
   }
 
   private Producer start(Transaction empty, Now now) {
