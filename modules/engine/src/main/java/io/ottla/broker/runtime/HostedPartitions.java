@@ -23,6 +23,7 @@ import io.ottla.common.metadata.TopicOrigin;
 import io.ottla.common.random.RandomSource;
 import java.util.ArrayList;
 import java.util.Collection;
+import java.util.Collections;
 import java.util.Comparator;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
@@ -153,15 +154,14 @@ final class HostedPartitions {
       Set<LogDir> failed) {
     List<TopicIdPartition> left = new ArrayList<>();
     List<LogDir> candidates = dirs.stream().filter(dir -> acceptsLogs(dir) && !failed.contains(dir)).toList();
-    Comparator<LogDir> bySpace = LogDir.bySpace(candidates);
     Map<LogDir, List<TopicIdPartition>> placements = new LinkedHashMap<>();
+    Comparator<LogDir> emptiest = emptiestFirst(candidates, placements);
     for (TopicIdPartition id : wanted) {
       if (tasks.isInFlight(id)) {
         left.add(id);
       } else if (!hosted.containsKey(id) && !offline.contains(id) && !isUnusable(id) && !staysWithoutLog(id, image)) {
         Optional.ofNullable(directoryOf(id))
-            .or(() -> candidates.stream().min(bySpace
-                .thenComparingInt(dir -> dir.replicas() + placements.getOrDefault(dir, List.of()).size())))
+            .or(() -> candidates.stream().min(emptiest))
             .ifPresentOrElse(dir -> placements.computeIfAbsent(dir, _ -> new ArrayList<>()).add(id),
                 () -> left.add(id));
       }
@@ -173,6 +173,11 @@ final class HostedPartitions {
       }
     });
     return left;
+  }
+
+  private static Comparator<LogDir> emptiestFirst(List<LogDir> candidates, Map<LogDir, List<TopicIdPartition>> placed) {
+    return LogDir.bySpace(candidates)
+        .thenComparingInt(dir -> dir.replicas() + placed.getOrDefault(dir, List.of()).size());
   }
 
   /** The election after a quorum recovery must not mistake a new, empty log for the replica's data. */
@@ -244,15 +249,16 @@ final class HostedPartitions {
     return Optional.empty();
   }
 
-  /** Creates logs in one batch. If that fails, the caller retries them one by one. */
-  private void createTogether(LogDir dir, List<TopicIdPartition> ids, MetadataImage image) {
+  /** Creates logs in one batch. If that fails, it returns no logs, and the caller retries them one by one. */
+  private List<PartitionLog> createTogether(LogDir dir, List<TopicIdPartition> ids, MetadataImage image) {
     try {
-      create(dir, ids, image);
+      return create(dir, ids, image);
     } catch (LogFailedException e) {
       failures.directoryFailed(dir, e);
     } catch (RuntimeException e) {
       LOG.warn("event=logs_not_created count={} directory={} reason=\"{}\"", ids.size(), dir, e.getMessage());
     }
+    return List.of();
   }
 
   /** Creates the logs in one directory. Either all or none of them are created. */
@@ -344,27 +350,57 @@ final class HostedPartitions {
    */
   boolean rebuild(TopicIdPartition id, MetadataImage image) {
     LogDir old = offline.dirOf(id);
-    return inOldDirectory(old, id, () -> {
-      retire(id);
-      if (old != null && !runIfOnline(old, () -> setAside(old, id))) {
-        LOG.info("event=old_log_left partition={} directory={}", id, old);
-      }
-    }) && replaceWithNewLog(id, image.topic(id.topicId()).orElseThrow(), image);
+    return setAside(old, List.of(id)) && replaceWithNewLog(id, image.topic(id.topicId()).orElseThrow(), image);
   }
 
-  private void setAside(LogDir dir, TopicIdPartition id) {
-    if (offline.missedElection(id)) {
-      recovered.keepUnusable(dir, List.of(id));
-    } else {
-      dir.store().setAside(id);
+  /**
+   * Like {@link #rebuild}, with flushes that the replicas of a log directory share. Tries one new directory for each
+   * replica, so the caller must retry the replicas that stay offline individually.
+   */
+  void rebuildTogether(List<TopicIdPartition> ids, MetadataImage image) {
+    List<LogDir> candidates = dirs.stream().filter(dir -> acceptsLogs(dir) && !dir.isFull()).toList();
+    if (candidates.isEmpty()) {
+      return;
     }
+    Map<Optional<LogDir>, List<TopicIdPartition>> byOldDirectory = new LinkedHashMap<>();
+    for (TopicIdPartition id : ids) {
+      byOldDirectory.computeIfAbsent(Optional.ofNullable(offline.dirOf(id)), _ -> new ArrayList<>()).add(id);
+    }
+    Map<LogDir, List<TopicIdPartition>> placements = new LinkedHashMap<>();
+    Comparator<LogDir> emptiest = emptiestFirst(candidates, placements);
+    byOldDirectory.forEach((old, lost) -> {
+      if (setAside(old.orElse(null), lost)) {
+        for (TopicIdPartition id : lost) {
+          placements.computeIfAbsent(Collections.min(candidates, emptiest), _ -> new ArrayList<>()).add(id);
+        }
+      }
+    });
+    placements.forEach((dir, placed) -> tasks.run(dir, placed, () -> {
+      if (dir.isOnline()) {
+        replaceWithNewLogs(dir, createTogether(dir, placed, image), image);
+      }
+    }));
+    updateManifests();
+  }
+
+  /** Closes offline replicas and moves their logs aside. Returns false if their directory is hung. */
+  private boolean setAside(@Nullable LogDir old, List<TopicIdPartition> ids) {
+    return inOldDirectory(old, ids, () -> {
+      ids.forEach(this::retire);
+      if (old != null && !runIfOnline(old, () -> {
+        recovered.keepUnusable(old, ids.stream().filter(offline::missedElection).toList());
+        old.store().setAside(ids); // ignores the kept logs
+      })) {
+        ids.forEach(id -> LOG.info("event=old_log_left partition={} directory={}", id, old));
+      }
+    });
   }
 
   /** Puts an offline replica back into service with the recoverable part of its log, which may be empty. */
   boolean serveRemainingLog(TopicIdPartition id, MetadataImage image) {
     LogDir old = offline.dirOf(id);
     AtomicBoolean corrupt = new AtomicBoolean();
-    if (!inOldDirectory(old, id, () -> {
+    if (!inOldDirectory(old, List.of(id), () -> {
       retire(id);
       giveUp(id, old);
       corrupt.set(old != null && old.isOnline() && old.store().isCorrupt(id));
@@ -376,16 +412,16 @@ final class HostedPartitions {
       return succeeds(old, id, () -> {
         LocalReplica[] repaired = new LocalReplica[1];
         boolean done = runIfOnline(old, () -> repaired[0] = host(old, topic, image, old.store().repair(id)));
-        return done && replace(id, repaired[0]);
+        return done && replace(old, List.of(repaired[0]));
       });
     }
     return replaceWithNewLog(id, topic, image);
   }
 
-  /** Runs an action on a replica's old log as a task of its directory, or inline if that is unknown or offline. */
-  private boolean inOldDirectory(@Nullable LogDir old, TopicIdPartition id, Runnable action) {
+  /** Runs an action on old logs as a task of their directory, or inline if that is unknown or offline. */
+  private boolean inOldDirectory(@Nullable LogDir old, List<TopicIdPartition> ids, Runnable action) {
     if (old != null && old.isOnline()) {
-      return tasks.run(old, List.of(id), action);
+      return tasks.run(old, ids, action);
     }
     action.run();
     return true;
@@ -399,10 +435,10 @@ final class HostedPartitions {
 
   /** Creates the new log in the emptiest directory that accepts it. */
   private boolean replaceWithNewLog(TopicIdPartition id, TopicImage topic, MetadataImage image) {
-    List<LogDir> emptiestFirst = new ArrayList<>(dirs.stream().filter(this::acceptsLogs).toList());
-    emptiestFirst.sort(LogDir.bySpace(emptiestFirst).thenComparingInt(LogDir::replicas));
-    for (LogDir dir : emptiestFirst) {
-      if (!tasks.isInFlight(id) && succeeds(dir, id, () -> replaceWithNewLog(dir, id, topic, image))) {
+    List<LogDir> candidates = dirs.stream().filter(this::acceptsLogs).toList();
+    for (LogDir dir : candidates.stream().sorted(emptiestFirst(candidates, Map.of())).toList()) {
+      if (!tasks.isInFlight(id) && succeeds(dir, id,
+          () -> replaceWithNewLogs(dir, createOne(dir, id, topic, image).stream().toList(), image))) {
         updateManifests();
         return true;
       }
@@ -410,12 +446,18 @@ final class HostedPartitions {
     return false;
   }
 
-  private boolean replaceWithNewLog(LogDir dir, TopicIdPartition id, TopicImage topic, MetadataImage image) {
-    LocalReplica fresh = createOne(dir, id, topic, image).map(log -> host(dir, topic, image, log)).orElse(null);
-    boolean replaced = replace(id, fresh);
-    if (fresh != null && !replaced) {
-      // The disk had no space for the manifest. Delete the log, or the next attempt would fail because it exists.
-      runIfOnline(dir, () -> dir.store().delete(List.of(id)));
+  private boolean replaceWithNewLogs(LogDir dir, List<PartitionLog> logs, MetadataImage image) {
+    if (logs.isEmpty()) {
+      return false;
+    }
+    boolean replaced = false;
+    try {
+      replaced = replace(dir,
+          logs.stream().map(log -> host(dir, image.topic(log.id().topicId()).orElseThrow(), image, log)).toList());
+    } finally {
+      if (!replaced) { // for example on a full disk; the next attempt would fail because the logs exist
+        runIfOnline(dir, () -> dir.store().delete(logs.stream().map(PartitionLog::id).toList()));
+      }
     }
     return replaced;
   }
@@ -448,14 +490,17 @@ final class HostedPartitions {
     }
   }
 
-  private boolean replace(TopicIdPartition id, @Nullable LocalReplica fresh) {
-    if (fresh == null || !serve(fresh.dir(), List.of(fresh))) {
+  private boolean replace(LogDir dir, List<LocalReplica> fresh) {
+    if (!serve(dir, fresh)) {
       return false;
     }
-    LogDir old = offline.dirOf(id);
-    offline.remove(id);
-    if (old != null && old != fresh.dir() && old.isOnline()) {
-      outdatedManifests.add(old);
+    for (LocalReplica replica : fresh) {
+      LogDir old = offline.dirOf(replica.id());
+      offline.remove(replica.id());
+      if (old != null && old != dir && old.isOnline()) {
+        outdatedManifests.add(old);
+      }
+      LOG.info("event=replica_begun_anew partition={} topic={} directory={}", replica.id(), replica.topic(), dir);
     }
     return true;
   }

@@ -171,6 +171,39 @@ public final class MetadataApplier implements MetadataListener {
 
   private void open(Collection<TopicIdPartition> wanted, MetadataImage now) {
     pendingRetry.addAll(partitions.open(wanted, now));
+    rebuildTogether(wanted.stream().filter(id -> needsEmptyLog(id, now)).toList(), now);
+  }
+
+  /** Re-creates replicas in one batch. A replica that fails here is retried when its state is applied individually. */
+  private void rebuildTogether(List<TopicIdPartition> lost, MetadataImage now) {
+    if (lost.size() <= 1) {
+      return;
+    }
+    lost.forEach(misplaced::forget);
+    try {
+      partitions.rebuildTogether(lost, now);
+    } catch (LogFailedException | ReplicaInvariantException e) {
+      throw e;
+    } catch (RuntimeException e) {
+      LOG.debug("event=replicas_not_recreated count={} reason=\"{}\"", lost.size(), e.toString());
+    }
+  }
+
+  /** Returns whether {@link #applyOffline} would now replace the replica's log with an empty one. */
+  private boolean needsEmptyLog(TopicIdPartition id, MetadataImage now) {
+    if (!offline.contains(id) || isDeferred(id)) {
+      return false;
+    }
+    LocalReplica hosted = partitions.replica(id);
+    if (hosted != null && !hosted.lock().tryRun(() -> {})) {
+      return false; // a thread that hangs on the failed disk holds the lock, which closing the replica needs
+    }
+    LogDir old = offline.dirOf(id);
+    return switch (offline.evaluate(id, now.partition(id.topicId(), id.partition()).orElseThrow())) {
+      case REBUILD -> true;
+      case LEAD_WITH_THE_REST -> old == null || !old.isOnline();
+      case WAIT_FOR_REMOVAL, KEEP -> false;
+    };
   }
 
   /** Returns whether the replicas have applied metadata that includes this process's registration. */
@@ -468,7 +501,6 @@ public final class MetadataApplier implements MetadataListener {
     };
     LocalReplica fresh = back ? partitions.replica(id) : null;
     if (fresh != null) {
-      LOG.info("event=replica_begun_anew partition={} topic={} directory={}", id, fresh.topic(), fresh.dir());
       apply(fresh, view);
     } else if (tasks.isInFlight(id)) {
       defer(id, view.state());

@@ -93,6 +93,8 @@ final class TestHost implements AutoCloseable {
   /** One permit for every time there was something new to tell the controllers about the logs. */
   final Semaphore news = new Semaphore(0);
   final Queue<Throwable> failures = new ConcurrentLinkedQueue<>();
+  /** The coordinator's response to every verification of a transaction. */
+  final CompletableFuture<Long> verification = new CompletableFuture<>();
   volatile RemoteRecords remote = RemoteRecords.NONE;
 
   /** Broker 1, alone. */
@@ -141,8 +143,12 @@ final class TestHost implements AutoCloseable {
   /** A broker without threads, whose fetchers the test drives. Close its {@link #store} instead of the host. */
   static TestHost stepped(int id, long brokerEpoch, LogDirectory directory, MonotonicClock clock)
       throws InterruptedException {
-    return new TestHost(config(Path.of("unused"), id, "sync"), brokerEpoch, NOBODY, EventLoop.NONE, List.of(directory),
-        clock);
+    return stepped(id, brokerEpoch, List.of(directory), clock);
+  }
+
+  static TestHost stepped(int id, long brokerEpoch, List<LogDirectory> directories, MonotonicClock clock)
+      throws InterruptedException {
+    return new TestHost(config(Path.of("unused"), id, "sync"), brokerEpoch, NOBODY, EventLoop.NONE, directories, clock);
   }
 
   private TestHost(NodeConfig config, long brokerEpoch, LeaderFetchCalls leaders, EventLoop loop,
@@ -175,7 +181,7 @@ final class TestHost implements AutoCloseable {
     fetchers = stepped == null ? null : steppedFetchers();
     manager = new ReplicaManager(new ReplicaManager.Parts(dirs, logConfig, config.broker(), session, controllers,
         leaders, clock, new SecureRandomSource(), failures::add, MemoryBudget.unlimited(), PartitionObserver.NONE, loop,
-        (_, _, _, _) -> new CompletableFuture<>(), config.cleaner(), HeapAccount.unlimited(), RetentionHolds.NONE,
+        (_, _, _, _) -> verification, config.cleaner(), HeapAccount.unlimited(), RetentionHolds.NONE,
         manifest -> this.remote.open(manifest)),
         fetchers == null ? null : steppedWorkers(fetchers));
     manager.onStorageChange(news::release);
