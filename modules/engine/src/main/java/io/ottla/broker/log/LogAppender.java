@@ -147,20 +147,44 @@ public final class LogAppender implements ReplicaLog.Appender {
     return write(batches, sent.check(end, lastEpoch, epochs.entries()), TimestampRules.NONE);
   }
 
+  /** Predicts whether {@link #appendAsFollower} will flush files. The batches need not be valid. */
+  public boolean mayFlushAsFollower(ByteBuffer batches) {
+    return areWhole(batches) && (segments.write().mayRoll(batches, TimestampRules.NONE) || guards.mayFlush(batches));
+  }
+
   /** Predicts whether a producer's batch will start a new segment. Never blocks, and any thread may call it. */
-  public boolean isRollDue(ByteBuffer batch) {
-    return segments.write().mayRollBefore(batch);
+  public boolean isRollDue(ByteBuffer batch, long nowMs) {
+    return areWhole(batch) && segments.write().mayRoll(batch, nowMs);
+  }
+
+  /** Returns whether the buffer has at least one batch, and the sizes of its batches add up to its own size. */
+  private static boolean areWhole(ByteBuffer batches) {
+    for (int at = batches.position(); at < batches.limit();) {
+      int left = batches.limit() - at;
+      int size = left < BatchFormat.RECORDS ? 0 : BatchFormat.sizeInBytes(batches, at);
+      if (size < BatchFormat.RECORDS || size > left) {
+        return false;
+      }
+      at += size;
+    }
+    return batches.hasRemaining();
   }
 
   /** Rolls the segment that {@link #isRollDue} predicts, so that the append of the batch needs no flush of its own. */
-  public void rollIfDue(ByteBuffer batch) {
+  public void rollIfDue(ByteBuffer batch, long nowMs) {
     segments.checkUsable();
     LogView before = segments.view();
     PendingAppend append = segments.write();
-    if (!append.mayRollBefore(batch) || BatchValidator.problem(batch, batch.position(), batch.limit()) != null) {
+    if (!isRollDue(batch, nowMs) || before.active().size() == 0
+        || BatchValidator.problem(batch, batch.position(), batch.limit()) != null
+        || BatchFormat.sizeInBytes(batch, batch.position()) != batch.remaining()) {
       return;
     }
     try {
+      var _ = before.active().firstTimestamp(); // loads the segment's age, which the prediction may have lacked
+      if (!append.mayRoll(batch, nowMs)) {
+        return;
+      }
       margin.requireSpace();
       epochs.saveDeferred();
     } catch (StorageFullException e) {
@@ -169,7 +193,7 @@ public final class LogAppender implements ReplicaLog.Appender {
       throw segments.failed("cannot prepare a new segment", e);
     }
     try {
-      append.rollBefore(batch, batch.position());
+      append.rollBefore(batch, batch.position(), nowMs);
       segments.publish(before, append);
       guards.checkpoint(segments.logEndOffset());
       producers.checkpoint(segments.logEndOffset());

@@ -8,6 +8,8 @@ import io.ottla.broker.log.segment.LogView;
 import io.ottla.broker.log.segment.Segment;
 import io.ottla.broker.log.segment.SegmentNames;
 import io.ottla.common.record.BatchFormat;
+import io.ottla.common.record.LeaderTime;
+import io.ottla.common.record.TimestampRules;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.Arrays;
@@ -44,21 +46,41 @@ final class PendingAppend {
     return flushedOffset;
   }
 
-  /** Returns whether a batch probably starts a new segment by size or age. Reads no file, and any thread may call. */
-  boolean mayRollBefore(ByteBuffer batch) {
-    if (segments.length == 0 || batch.remaining() < BatchFormat.RECORDS) {
+  /**
+   * Predicts whether whole batches will start a new segment. A segment whose age is not loaded counts as old. Reads no
+   * file, and any thread may call it.
+   *
+   * @param nowMs the time that the leader will assign to records, or {@link TimestampRules#NONE} on a follower
+   */
+  boolean mayRoll(ByteBuffer batches, long nowMs) {
+    if (segments.length == 0) {
       return false;
     }
     Segment active = segments[segments.length - 1];
+    int size = active.size();
+    int at = batches.position();
     Long first = active.loadedFirstTimestamp();
-    boolean full = config.compression() == null && (long) active.size() + batch.remaining() > config.segmentBytes();
-    boolean old = first != null && span(first, BatchFormat.maxTimestamp(batch, batch.position())) > allowedSpan(active);
-    return active.size() > 0 && (full || old) && !limiter.isOverShare(segments.length + retired);
+    if (size == 0) { // an empty segment accepts any first batch
+      first = storedTimestamp(batches, at, nowMs);
+      at += BatchFormat.sizeInBytes(batches, at);
+    }
+    boolean full =
+        (long) size + batches.remaining() > config.segmentBytes() || active.hasFullIndex(config.segmentIndexBytes());
+    long allowed = allowedSpan(active);
+    for (; at < batches.limit(); at += BatchFormat.sizeInBytes(batches, at)) {
+      if (full || first == null || span(first, storedTimestamp(batches, at, nowMs)) > allowed) {
+        return !limiter.isOverShare(segments.length + retired);
+      }
+    }
+    return false;
   }
 
-  /** Returns whether {@link #writeAll} would roll a segment. */
-  boolean rolls(ByteBuffer batches) throws IOException {
-    return segments.length > 0 && runEnd(segments[segments.length - 1], batches, batches.position()) < batches.limit();
+  private long storedTimestamp(ByteBuffer batches, int at, long nowMs) {
+    long own = BatchFormat.maxTimestamp(batches, at);
+    if (nowMs != TimestampRules.NONE && config.limits().times().appendTime()) {
+      return nowMs;
+    }
+    return LeaderTime.isMissing(batches, at) ? Math.max(own, nowMs) : own;
   }
 
   /**
@@ -74,7 +96,7 @@ final class PendingAppend {
       int runEnd = runEnd(active, batches, at);
       if (runEnd == at) {
         epochs.saveAhead(nextEpochs);
-        rollBefore(batches, at);
+        rollBefore(batches, at, TimestampRules.NONE);
       } else {
         count += active.append(batches.duplicate().position(at).limit(runEnd), config.indexIntervalBytes());
         at = runEnd;
@@ -123,9 +145,9 @@ final class PendingAppend {
   }
 
   /** Rolls a new segment for the batch at position {@code at}, which does not fit into the active segment. */
-  void rollBefore(ByteBuffer batches, int at) throws IOException {
+  void rollBefore(ByteBuffer batches, int at, long nowMs) throws IOException {
     Segment active = segments[segments.length - 1];
-    boolean byAge = span(active.firstTimestamp(), BatchFormat.maxTimestamp(batches, at)) > allowedSpan(active);
+    boolean byAge = span(active.firstTimestamp(), storedTimestamp(batches, at, nowMs)) > allowedSpan(active);
     roll();
     if (byAge) {
       limiter.rolledByAge();

@@ -3,7 +3,6 @@ package io.ottla.broker.partition;
 import io.ottla.broker.log.LogClosedException;
 import io.ottla.broker.log.LogFailedException;
 import io.ottla.broker.log.PartitionLog;
-import io.ottla.broker.log.RollPrediction;
 import io.ottla.broker.log.producer.ProducerCursor;
 import io.ottla.broker.replica.FollowerReplica;
 import io.ottla.broker.replica.FollowerStep;
@@ -218,7 +217,7 @@ public final class LocalReplica {
     return guarded(false, () -> {
       FollowerReplica follower = follower();
       return follower != null
-          && (follower.changesMoreThanTail(response) || RollPrediction.rolls(log, response.batches()));
+          && (follower.changesMoreThanTail(response) || log.appender().mayFlushAsFollower(response.batches()));
     });
   }
 

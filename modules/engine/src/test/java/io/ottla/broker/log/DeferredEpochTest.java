@@ -57,7 +57,7 @@ class DeferredEpochTest {
   static Stream<Named<Consumer<Follower>>> operations() {
     return Stream.of(operation("checkpoint", Follower::checkpoint),
         operation("roll", follower -> follower.log.appender().roll()),
-        operation("roll ahead", follower -> follower.log.appender().rollIfDue(Batches.sized(1, 1_000))),
+        operation("roll ahead", follower -> follower.log.appender().rollIfDue(Batches.sized(1, 1_000), Batches.NOW)),
         operation("roll within an append", follower -> follower.fetch(IntStream.range(4, 24).toArray())),
         operation("log start", follower -> follower.log.deletion().raiseLogStart(6, 6)),
         operation("log start in an epoch", follower -> {

@@ -166,7 +166,7 @@ public final class GuardTracker {
 
   /** Establishes the invariants before valid batches are written. If this method throws, the append must fail. */
   public void beforeAppend(ByteBuffer batches, long logEndOffset) throws IOException {
-    if (stale || (!hasFile && anyGuarded(batches))) {
+    if (stale || (!hasFile && countGuarded(batches) > 0)) {
       save(logEndOffset, false);
     }
     requireFile();
@@ -184,12 +184,19 @@ public final class GuardTracker {
     }
   }
 
-  private static boolean anyGuarded(ByteBuffer batches) {
-    int at = batches.position();
-    while (at < batches.limit() && !BatchFormat.isGuarded(batches, at)) {
-      at += BatchFormat.sizeInBytes(batches, at);
+  /** Returns whether an append of whole batches will create the file, or write a mark, which can rewrite the file. */
+  public boolean mayFlush(ByteBuffer batches) {
+    int guarded = countGuarded(batches);
+    boolean markDue = bytesSinceMark + batches.remaining() >= MARK_BYTES || batchesSinceMark + guarded >= MARK_BATCHES;
+    return stale || (hasFile ? markDue : guarded > 0);
+  }
+
+  private static int countGuarded(ByteBuffer batches) {
+    int count = 0;
+    for (int at = batches.position(); at < batches.limit(); at += BatchFormat.sizeInBytes(batches, at)) {
+      count += BatchFormat.isGuarded(batches, at) ? 1 : 0;
     }
-    return at < batches.limit();
+    return count;
   }
 
   /** Adds the markers of appended batches to the state, and writes a mark if one is due. */

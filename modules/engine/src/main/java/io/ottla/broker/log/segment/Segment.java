@@ -24,7 +24,7 @@ public final class Segment {
   private long offsetOfLargest;
   private int bytesSinceIndexEntry;
   private boolean indexesFlushed;
-  /** The largest timestamp of the first batch. Loaded on first use. */
+  /** The largest timestamp of the first batch. After a restart or a truncation, it is loaded on first use. */
   private volatile @Nullable Long firstTimestamp;
 
   private Segment(long baseOffset, SegmentFile file, OffsetIndex index, TimeIndex times, int size, long nextOffset) {
@@ -123,7 +123,7 @@ public final class Segment {
     return largestTimestamp;
   }
 
-  /** Returns whether either index has reached {@code maxBytes}. Only the appending thread may call this method. */
+  /** Returns whether either index has reached {@code maxBytes}. Any thread may call this method. */
   public boolean hasFullIndex(int maxBytes) {
     return index.count() >= Math.max(1, maxBytes / OffsetIndex.ENTRY_BYTES)
         || times.count() >= Math.max(1, maxBytes / TimeIndex.ENTRY_BYTES);
@@ -176,6 +176,9 @@ public final class Segment {
           BatchFormat.sizeInBytes(batches, at), indexIntervalBytes);
       at += BatchFormat.sizeInBytes(batches, at);
       count++;
+    }
+    if (start == 0 && count > 0) {
+      firstTimestamp = BatchFormat.maxTimestamp(batches, from);
     }
     size = start + (to - from);
     nextOffset = last + 1;

@@ -176,18 +176,14 @@ final class QueuedProduce {
   }
 
   private void rollSegments() {
-    try {
-      SegmentRolls rolls = new SegmentRolls();
-      for (int i = 0; i < targets.length; i++) {
-        Target target = targets[i];
-        if (target != null) {
-          rolls.add(target.partition(), batches.get(i).batch());
-        }
+    SegmentRolls rolls = new SegmentRolls();
+    for (int i = 0; i < targets.length; i++) {
+      Target target = targets[i];
+      if (target != null) {
+        rolls.add(target.partition(), batches.get(i).batch());
       }
-      rolls.run();
-    } catch (RuntimeException e) {
-      LOG.error("event=segment_rolls_failed", e); // each append rolls its own segment instead
     }
+    rolls.run();
   }
 
   /** Returns false if the batch is held. */
