@@ -3,7 +3,6 @@ package io.ottla.broker.partition;
 import io.ottla.common.error.ErrorCode;
 import io.ottla.common.error.OttlaException;
 import io.ottla.common.error.Outcome;
-import io.ottla.common.id.TopicIdPartition;
 import io.ottla.common.record.BatchFormat;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
@@ -27,7 +26,7 @@ public final class VerifiedAppends {
 
   private record Write(String transactionalId, long producerId, short producerEpoch) {}
 
-  private record Waiting(TopicIdPartition partition, CompletableFuture<Long> serial) {}
+  private record Waiting(Partition partition, ByteBuffer bytes, CompletableFuture<Long> serial) {}
 
   private final TransactionCheck coordinators;
   /** For each write with a verification in flight, the batches that wait for the next one. Guarded by itself. */
@@ -45,7 +44,7 @@ public final class VerifiedAppends {
       return partition.appendVerified(batch, null, timeoutMs);
     }
     Write write = new Write(transactionalId, guard.producerId(), BatchFormat.producerEpoch(batch, batch.position()));
-    return verify(write, partition.replica().id())
+    return verify(write, new Waiting(partition, batch, new CompletableFuture<>()))
         .handle((serial, failure) -> failure == null
             ? partition.appendVerified(batch, guard.verified(serial), timeoutMs)
             : CompletableFuture.<AppendOutcome>completedFuture(rejection(failure)))
@@ -57,8 +56,7 @@ public final class VerifiedAppends {
   }
 
   /** A batch never joins a request in flight, whose response may predate a marker that the batch's guard has missed. */
-  private CompletableFuture<Long> verify(Write write, TopicIdPartition partition) {
-    Waiting batch = new Waiting(partition, new CompletableFuture<>());
+  private CompletableFuture<Long> verify(Write write, Waiting batch) {
     synchronized (queued) {
       List<Waiting> next = queued.putIfAbsent(write, new ArrayList<>());
       if (next != null) {
@@ -72,10 +70,13 @@ public final class VerifiedAppends {
 
   private void send(Write write, List<Waiting> batches) {
     var _ = coordinators.verify(write.transactionalId(), write.producerId(), write.producerEpoch(),
-        batches.stream().map(Waiting::partition).toList()).whenComplete((serial, failure) -> {
+        batches.stream().map(one -> one.partition().replica().id()).toList()).whenComplete((serial, failure) -> {
           List<Waiting> next = takeQueued(write);
           if (next != null) {
             send(write, next);
+          }
+          if (failure == null) {
+            rollSegments(batches);
           }
           for (Waiting batch : batches) {
             if (failure == null) {
@@ -85,6 +86,13 @@ public final class VerifiedAppends {
             }
           }
         });
+  }
+
+  /** One thread appends all batches of a verification, so the appends must not wait for the disk. */
+  private static void rollSegments(List<Waiting> batches) {
+    SegmentRolls rolls = new SegmentRolls();
+    batches.forEach(batch -> rolls.add(batch.partition().direct(), batch.bytes()));
+    rolls.run();
   }
 
   private @Nullable List<Waiting> takeQueued(Write write) {

@@ -3,6 +3,7 @@ package io.ottla.broker.transaction;
 import io.ottla.broker.coordinator.core.Producer;
 import io.ottla.broker.partition.AppendOutcome;
 import io.ottla.broker.partition.DirectPartition;
+import io.ottla.broker.partition.SegmentRolls;
 import io.ottla.broker.partition.VerificationGuard;
 import io.ottla.broker.transaction.core.TransactionDescription;
 import io.ottla.broker.transaction.core.TransactionState;
@@ -63,6 +64,9 @@ public record LocalMarkers(Function<TopicIdPartition, @Nullable DirectPartition>
   /** Returns the partitions in which the marker is committed. */
   private static CompletableFuture<List<TopicIdPartition>> append(TransactionMarker marker, List<Target> targets,
       long timeoutMs) {
+    SegmentRolls rolls = new SegmentRolls();
+    targets.forEach(target -> rolls.add(target.partition(), marker));
+    rolls.run();
     Map<Target, CompletableFuture<AppendOutcome>> outcomes = new LinkedHashMap<>();
     for (Target target : targets) {
       try {
