@@ -7,7 +7,6 @@ import io.ottla.broker.log.port.StorageFullException;
 import io.ottla.common.error.ErrorCode;
 import io.ottla.common.error.OttlaException;
 import io.ottla.common.id.TopicIdPartition;
-import io.ottla.common.text.ChecksummedText;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -36,11 +35,6 @@ public final class LogStore implements AutoCloseable {
   /** The file with the broker's last registration. Without it, the broker assumes that it may have lost records. */
   public static final String REGISTRATION_FILE = "broker-registration";
   private static final Logger LOG = LoggerFactory.getLogger(LogStore.class);
-  private static final String CLEAN_SHUTDOWN_FILE = "clean-shutdown";
-  private static final String CLEAN_SHUTDOWN_KIND = "clean-shutdown";
-  /** The marker file in a replica's directory that records that the log is corrupt, and why. */
-  private static final String CORRUPTION_MARKER_FILE = "damaged";
-  private static final String CORRUPTION_MARKER_KIND = "damaged";
 
   private final LogDirectory directory;
   private final LogConfig defaults;
@@ -119,102 +113,18 @@ public final class LogStore implements AutoCloseable {
   public StartReport start(@Nullable String unreliableReason, int threads) {
     recoveryThreads = threads;
     try {
-      if (directory.readCheckpoint(CLEAN_SHUTDOWN_FILE) != null) {
-        // Journal files next to a clean-shutdown marker are stale: an older version without a journal has run since
-        // they were written.
-        Journal.remove(directory);
-      }
-      OptionalLong cleanEpoch = takeCleanShutdownMark();
-      LogDirectory.Scan scan = directory.scan();
-      for (String name : scan.setAside()) {
-        LOG.error("directory={} was moved aside: it has no valid metadata that identifies its partition", name);
-      }
-      JournalReplay.Outcome replay =
-          JournalReplay.run(directory, scan.partitions(), recoveryPoints, unreliableReason != null);
-      List<RecoveryReport> reports = recover(scan.partitions(), unreliableReason, cleanEpoch.isPresent());
-      List<String> corruptions = replay.corruptionsAfter(reports);
-      recordCorruptions(corruptions);
-      replay.flushUnopened(directory, corrupt.values());
-      // Use new journal files, because pages that a failed fsync left unwritten in the old files are never written.
-      Journal.remove(directory);
-      return new StartReport(cleanEpoch, reports, scan.setAside(), corruptions);
+      StartReport report = new LogStoreStartup(directory, recoveryPoints, corrupt, this::open, unreliableReason)
+          .run(tailPolicy, threads, defaults.budget());
+      journalCorruptions = report.journalCorruptions().size();
+      return report;
     } catch (IOException e) {
       throw new LogFailedException("cannot open the logs", e);
-    }
-  }
-
-  /**
-   * Recovers the logs concurrently. The temporary copies of their tails can fill the disk together, so a log that finds
-   * no space is recovered again afterwards, alone.
-   */
-  private List<RecoveryReport> recover(List<PartitionDirectory> partitions, @Nullable String unreliableReason,
-      boolean cleanShutdown) throws IOException {
-    RecoveryProgress progress = new RecoveryProgress(directory.directoryId(), partitions.size(), defaults.budget());
-    Map<TopicIdPartition, RecoveryReport> reports = new ConcurrentSkipListMap<>();
-    Consumer<RecoveryReport> done = report -> {
-      reports.put(report.id(), report);
-      progress.add(report);
-    };
-    UnflushedTailPolicy first = tailPolicy == UnflushedTailPolicy.COPY ? UnflushedTailPolicy.COPY_OR_FAIL : tailPolicy;
-    directory.concurrently(partitions, recoveryThreads, partition -> {
-      try {
-        done.accept(recover(partition, unreliableReason, first, cleanShutdown));
-      } catch (StorageFullException e) {
-        LOG.debug("partition={} will be recovered alone: {}", partition.metadata().id(), e.getMessage());
-      } catch (IOException e) {
-        throw new LogFailedException("cannot open the logs", e);
-      }
-    });
-    for (PartitionDirectory partition : partitions) {
-      if (!reports.containsKey(partition.metadata().id())) {
-        done.accept(recover(partition, unreliableReason, tailPolicy, false));
-      }
-    }
-    return List.copyOf(reports.values());
-  }
-
-  private RecoveryReport recover(PartitionDirectory partition, @Nullable String unreliableReason,
-      UnflushedTailPolicy policy, boolean cleanShutdown) throws IOException {
-    String corruption = unreliableReason == null ? knownCorruption(partition) : unreliableReason;
-    return corruption == null ? open(partition, LogRecovery.OnCorruption.LEAVE, policy, cleanShutdown)
-        : leaveClosed(partition, corruption);
-  }
-
-  /**
-   * Logs the journal corruptions and, if there are any, deletes the registration file before the corrupt journal is
-   * removed. Every startup then reports possible data loss until the controllers have accepted a registration.
-   */
-  private void recordCorruptions(List<String> corruptions) throws IOException {
-    journalCorruptions = corruptions.size();
-    for (String corruption : corruptions) {
-      LOG.error("event=alarm kind=JOURNAL_CORRUPT directoryId={} reason=\"{}\" action=\"acknowledged records may be"
-          + " missing, so this broker leaves every ISR and catches up from the leaders; check the disk\"",
-          directory.directoryId(), corruption);
-    }
-    if (!corruptions.isEmpty()) {
-      directory.deleteCheckpoint(REGISTRATION_FILE);
     }
   }
 
   /** Returns the number of journal corruptions that were found at startup. */
   public int journalCorruptions() {
     return journalCorruptions;
-  }
-
-  private static @Nullable String knownCorruption(PartitionDirectory partition) throws IOException {
-    byte @Nullable [] content = partition.readCheckpoint(CORRUPTION_MARKER_FILE);
-    List<String> lines = ChecksummedText.decode(CORRUPTION_MARKER_KIND, content);
-    if (lines != null && !lines.isEmpty()) {
-      return lines.getFirst();
-    }
-    return content == null ? null : "marked as corrupt";
-  }
-
-  private RecoveryReport leaveClosed(PartitionDirectory partition, String corruption) {
-    TopicIdPartition id = partition.metadata().id();
-    corrupt.put(id, partition);
-    LOG.error("partition={} topic={} was not opened: {}", id, partition.metadata().topicName(), corruption);
-    return new RecoveryReport(id, recoveryPoints.get(id), -1, 0, 0, 0, corruption);
   }
 
   private RecoveryReport open(PartitionDirectory partition, LogRecovery.OnCorruption onCorruption,
@@ -331,8 +241,7 @@ public final class LogStore implements AutoCloseable {
       log.closeWithoutFlush();
     }
     try {
-      log.segments().directory().writeCheckpoint(CORRUPTION_MARKER_FILE,
-          ChecksummedText.encode(CORRUPTION_MARKER_KIND, List.of(reason.replace('\n', ' '))));
+      CorruptionMarker.write(log.segments().directory(), reason);
     } catch (StorageFullException e) {
       LOG.warn("partition={} cannot be marked as corrupt: {}", id, e.getMessage());
     } catch (IOException e) {
@@ -357,7 +266,7 @@ public final class LogStore implements AutoCloseable {
     try {
       RecoveryReport report = open(partition, LogRecovery.OnCorruption.TRUNCATE, tailPolicy, false);
       LOG.info("event=log_repaired partition={} logEndOffset={}", id, report.logEndOffset());
-      partition.deleteCheckpoint(CORRUPTION_MARKER_FILE);
+      CorruptionMarker.delete(partition);
       return log(id).orElseThrow(() -> new IllegalStateException(id + " was not opened"));
     } catch (IOException e) {
       throw new LogFailedException("cannot repair the log of " + id, e);
@@ -560,8 +469,7 @@ public final class LogStore implements AutoCloseable {
       }
       recoveryPoints.refresh(logs.values());
       if (clean) {
-        directory.writeCheckpoint(CLEAN_SHUTDOWN_FILE,
-            ChecksummedText.encode(CLEAN_SHUTDOWN_KIND, List.of(Long.toString(brokerEpoch))));
+        CleanShutdownMarker.write(directory, brokerEpoch);
       }
       directory.close();
     } catch (StorageFullException e) {
@@ -607,12 +515,5 @@ public final class LogStore implements AutoCloseable {
     } catch (IOException e) {
       throw new LogFailedException("cannot close the directory", e);
     }
-  }
-
-  private OptionalLong takeCleanShutdownMark() throws IOException {
-    byte @Nullable [] content = directory.readCheckpoint(CLEAN_SHUTDOWN_FILE);
-    List<String> lines = ChecksummedText.decode(CLEAN_SHUTDOWN_KIND, content);
-    directory.deleteCheckpoint(CLEAN_SHUTDOWN_FILE);
-    return lines == null ? OptionalLong.empty() : OptionalLong.of(Long.parseLong(lines.getFirst()));
   }
 }
