@@ -9,6 +9,7 @@ import io.ottla.broker.log.port.PartitionDirectory;
 import io.ottla.broker.log.port.SegmentFile;
 import io.ottla.broker.log.port.StorageFullException;
 import io.ottla.broker.log.segment.BatchWalk;
+import io.ottla.broker.log.segment.Segment;
 import io.ottla.broker.log.segment.SegmentNames;
 import io.ottla.broker.log.segment.SegmentSwap;
 import io.ottla.broker.log.segment.UnflushedTail;
@@ -20,6 +21,7 @@ import java.io.UncheckedIOException;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.Collection;
+import java.util.Collections;
 import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
@@ -41,7 +43,7 @@ final class JournalReplay implements AutoCloseable {
   private final List<JournalFile> files = new ArrayList<>();
   /** The entries that are not cancelled, oldest first, by the random id (incarnation) of their log. */
   private final Map<UUID, List<Found>> entries = new HashMap<>();
-  private final List<String> corruptions = new ArrayList<>();
+  private final List<String> corruptions = Collections.synchronizedList(new ArrayList<>());
   private final Map<TopicIdPartition, Long> endOffsets = new ConcurrentHashMap<>();
   private final Map<TopicIdPartition, String> unflushed = new ConcurrentHashMap<>();
   private final LongAdder restoredBytes = new LongAdder();
@@ -49,7 +51,7 @@ final class JournalReplay implements AutoCloseable {
   /**
    * The result of a replay.
    *
-   * @param corruptions descriptions of the journal files that are missing or corrupt
+   * @param corruptions descriptions of the journal files that are missing or corrupt, or that contradict a log
    * @param endOffsets the offset that each replica's log had reached according to its entries
    * @param unflushed the segment file of each replica that the replay has left for log recovery to flush
    */
@@ -68,9 +70,9 @@ final class JournalReplay implements AutoCloseable {
       });
     }
 
-    /** Returns the journal file corruptions, plus one for each recovered log that ends before its journal entries. */
-    List<String> corruptionsAfter(List<RecoveryReport> recoveries) {
-      List<String> all = new ArrayList<>(corruptions);
+    /** Describes each recovered log that ends before its journal entries. */
+    List<String> shortLogs(List<RecoveryReport> recoveries) {
+      List<String> all = new ArrayList<>();
       for (RecoveryReport log : recoveries) {
         long expected = endOffsets.getOrDefault(log.id(), 0L);
         if (!log.isCorrupt() && log.logEndOffset() < expected) {
@@ -180,13 +182,13 @@ final class JournalReplay implements AutoCloseable {
       throws IOException {
     // Replay only the newest segment. Earlier segments were flushed when they were rolled, and may have been compacted
     // since.
-    long active = all.stream().mapToLong(Found::segment).max().orElseThrow();
+    long active = all.getLast().segment();
     List<Found> due = all.stream().filter(one -> one.segment() == active && one.nextOffset() > recoveryPoint).toList();
     if (due.isEmpty() || !isRestorable(replica, due.getFirst())) {
       return;
     }
     try (SegmentFile segment = replica.open(SegmentNames.log(active))) {
-      UnflushedTail from = restore(segment, due, recoveryPoint);
+      UnflushedTail from = restore(replica, segment, due, recoveryPoint);
       if (!failedBefore) {
         unflushed.put(replica.metadata().id(), segment.name());
         return;
@@ -223,10 +225,10 @@ final class JournalReplay implements AutoCloseable {
 
   /**
    * Writes the entries' batches to the segment wherever its content differs. Returns the start of the first entry, or
-   * null if the segment ends before that entry. {@link Outcome#corruptionsAfter} reports such a gap.
+   * null if the segment ends before that entry. {@link Outcome#shortLogs} reports such a gap.
    */
-  private @Nullable UnflushedTail restore(SegmentFile segment, List<Found> due, long recoveryPoint)
-      throws IOException {
+  private @Nullable UnflushedTail restore(PartitionDirectory replica, SegmentFile segment, List<Found> due,
+      long recoveryPoint) throws IOException {
     UnflushedTail from = null;
     long restored = 0;
     for (Found entry : due) {
@@ -238,7 +240,12 @@ final class JournalReplay implements AutoCloseable {
       ByteBuffer there = ByteBuffer.allocate(batches.remaining());
       segment.read(there, entry.position());
       int same = there.flip().mismatch(batches);
-      if (same >= 0 && same < there.limit() && isReplaced(segment, entry, same, recoveryPoint)) {
+      // Only the first difference is checked: after a torn batch, the segment has no flushed batch to protect.
+      if (restored == 0 && same >= 0 && same < there.limit()
+          && isInIntactBatch(replica, entry.segment(), entry.position() + same, recoveryPoint)) {
+        corruptions.add("the log of " + replica.metadata().id() + " has an intact batch that differs from the journal"
+            + " at byte " + (entry.position() + same) + " of " + segment.name());
+        endOffsets.remove(replica.metadata().id()); // report the log only once
         break;
       }
       // A mismatch shows that the segment has not been flushed since this entry was written. Any acknowledged data
@@ -257,23 +264,30 @@ final class JournalReplay implements AutoCloseable {
   }
 
   /**
-   * Returns whether the entry differs from an intact batch below the recovery point. The log was then truncated after
-   * the entry was written, and corruption has destroyed the cancellation.
+   * Returns whether a byte of a segment belongs to a valid batch with the expected offset. A power failure cannot make
+   * such a batch differ from an entry, but a truncation can, if corruption has destroyed its cancellation. The entry
+   * may then start in the middle of a batch, so the search starts at an indexed batch below the recovery point.
    */
-  private static boolean isReplaced(SegmentFile segment, Found entry, int sameBytes, long recoveryPoint)
+  private static boolean isInIntactBatch(PartitionDirectory replica, long baseOffset, int position, long recoveryPoint)
       throws IOException {
-    long firstOffset = BatchFormat.baseOffset(entry.batches(), 0);
-    BatchWalk walk = new BatchWalk(segment, entry.position(), segment.size());
-    for (long offset = firstOffset; offset < recoveryPoint && walk.next(); offset = walk.lastOffset() + 1) {
-      if (walk.endPosition() > (long) entry.position() + sameBytes) {
-        try {
-          return BatchFormat.baseOffset(walk.verified(), 0) == offset;
-        } catch (MalformedBatchException e) {
-          return false;
+    Segment segment = Segment.open(replica, baseOffset);
+    try {
+      segment.index().load(segment.size());
+      BatchWalk indexed = segment.walkAhead(Math.max(baseOffset, recoveryPoint), position, segment.size());
+      BatchWalk walk = new BatchWalk(segment.file(), indexed == null ? 0 : indexed.position(), segment.size());
+      long expected = indexed == null ? baseOffset : indexed.baseOffset();
+      while (walk.next()) {
+        if (walk.endPosition() > position) {
+          return BatchFormat.baseOffset(walk.verified(), 0) == expected;
         }
+        expected = walk.lastOffset() + 1;
       }
+      return false;
+    } catch (MalformedBatchException e) {
+      return false;
+    } finally {
+      segment.close();
     }
-    return false;
   }
 
   @Override

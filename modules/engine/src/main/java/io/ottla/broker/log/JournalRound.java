@@ -83,6 +83,8 @@ final class JournalRound {
       return false;
     }
     try {
+      // A corrupt last entry looks like a torn write, so the cancellation has two copies.
+      complete(log, 0, 0, 0, reserve(0));
       complete(log, 0, 0, 0, reserve(0));
       write();
       return true;

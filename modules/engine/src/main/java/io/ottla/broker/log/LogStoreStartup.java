@@ -11,6 +11,7 @@ import java.util.Map;
 import java.util.OptionalLong;
 import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.function.Consumer;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -55,13 +56,15 @@ final class LogStoreStartup {
     }
     JournalReplay.Outcome replay =
         JournalReplay.run(directory, scan.partitions(), recoveryPoints, unreliableReason != null);
+    recordCorruptions(replay.corruptions()); // before recovery rewrites the segments that are the evidence
     List<RecoveryReport> reports = recover(scan.partitions(), tailPolicy, threads, budget, cleanEpoch.isPresent());
-    List<String> corruptions = replay.corruptionsAfter(reports);
-    recordCorruptions(corruptions);
+    List<String> shortLogs = replay.shortLogs(reports);
+    recordCorruptions(shortLogs);
     replay.flushUnopened(directory, corrupt.values());
     // Use new journal files, because pages that a failed fsync left unwritten in the old files are never written.
     Journal.remove(directory);
-    return new StartReport(cleanEpoch, reports, scan.setAside(), corruptions);
+    return new StartReport(cleanEpoch, reports, scan.setAside(),
+        Stream.concat(replay.corruptions().stream(), shortLogs.stream()).toList());
   }
 
   /**

@@ -104,7 +104,7 @@ final class JournalTest {
   void anEntryOfAPartialWriteDoesNotOutliveATruncation(RepetitionInfo run) {
     PartitionLog third = create(2, 2);
     commit(first, "a");
-    append(second, "x".repeat(100 + JournalEntry.HEADER_BYTES));
+    append(second, "x".repeat(100 + 2 * JournalEntry.HEADER_BYTES));
     append(first, "b");
     append(third, "y".repeat(2_000));
     disk.setRoom(1_000);

@@ -14,7 +14,7 @@ import org.jspecify.annotations.Nullable;
  * entry after an invalid one does not by itself prove corruption. Invalid bytes are corruption only if a later entry
  * records that they had been flushed; otherwise they are a torn write that ends the file.
  *
- * @param entries the entries in file order, including those after corrupt bytes
+ * @param entries the entries in file order, including those after corrupt bytes and cancellations after a torn write
  * @param corruption a description of the first corruption, or null
  */
 public record JournalScan(List<Found> entries, @Nullable String corruption) {
@@ -89,6 +89,8 @@ public record JournalScan(List<Found> entries, @Nullable String corruption) {
     long end = JournalHeader.BYTES;
     for (Found found : valid) {
       if (found.at() > end && end >= flushed) {
+        // A cancellation is written after its log was flushed, so it is safe to apply even if it was never flushed.
+        valid.subList(kept.size(), valid.size()).stream().filter(Found::isCancellation).forEach(kept::add);
         break;
       }
       if (found.at() > end && corruption == null) {
