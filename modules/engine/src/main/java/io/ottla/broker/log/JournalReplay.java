@@ -248,11 +248,9 @@ final class JournalReplay implements AutoCloseable {
         endOffsets.remove(replica.metadata().id()); // report the log only once
         break;
       }
-      // A mismatch shows that the segment has not been flushed since this entry was written. Any acknowledged data
-      // after this point is in later entries, so truncating is safe.
+      // Never truncate: the difference may be bit rot, and later acknowledged batches may have bypassed the journal.
       if (same >= 0) {
-        segment.truncate((long) entry.position() + same);
-        segment.append(batches.duplicate().position(same));
+        segment.write(batches.duplicate().position(same), (long) entry.position() + same);
         restored += batches.remaining() - same;
       }
     }

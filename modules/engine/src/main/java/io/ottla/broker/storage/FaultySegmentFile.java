@@ -54,10 +54,26 @@ final class FaultySegmentFile implements SegmentFile {
   @Override
   public void append(ByteBuffer source) throws IOException {
     faults.beforeWrite(directory);
-    write(source);
+    extend(source);
   }
 
-  private synchronized void write(ByteBuffer source) throws IOException {
+  /** Overwritten bytes reach the underlying file immediately. Bytes beyond the end are treated as an append. */
+  @Override
+  public void write(ByteBuffer source, long position) throws IOException {
+    faults.beforeWrite(directory);
+    synchronized (this) {
+      requireOpen();
+      int overwritten = (int) Math.min(source.remaining(), size() - position);
+      if (overwritten > 0) {
+        writeBack();
+        disk.write(source.slice(source.position(), overwritten), position);
+        source.position(source.position() + overwritten);
+      }
+      extend(source);
+    }
+  }
+
+  private synchronized void extend(ByteBuffer source) throws IOException {
     requireOpen();
     if (faults.storage().full()) {
       throw new StorageFullException("no disk space for writing " + name(), new IOException("No space left on device "

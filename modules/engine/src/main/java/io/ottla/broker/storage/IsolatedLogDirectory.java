@@ -60,6 +60,11 @@ public final class IsolatedLogDirectory extends DecoratedLogDirectory {
     }
 
     @Override
+    public void write(ByteBuffer source, long position) throws IOException {
+      io.run(() -> disk.write(source, position));
+    }
+
+    @Override
     public int read(ByteBuffer target, long position) throws IOException {
       return io.read(() -> disk.read(target, position));
     }

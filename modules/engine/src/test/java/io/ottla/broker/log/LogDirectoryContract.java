@@ -80,6 +80,18 @@ public abstract class LogDirectoryContract {
   }
 
   @Test
+  void aWriteKeepsTheLaterBytesAndMayExtendTheFile() throws IOException {
+    try (SegmentFile file = create(directory, METADATA).open("a.log")) {
+      file.append(bytes("abcdef"));
+      file.write(bytes("-X").position(1), 1);
+      assertThat(content(file, 0, 10)).isEqualTo("aXcdef");
+      file.write(bytes("YZ"), 5);
+      file.append(bytes("!"));
+      assertThat(content(file, 0, 10)).isEqualTo("aXcdeYZ!");
+    }
+  }
+
+  @Test
   void appendsGoOnAtTheEndAfterACutAndAfterReopening() throws IOException {
     PartitionDirectory partition = create(directory, METADATA);
     try (SegmentFile file = partition.open("a.log")) {

@@ -28,6 +28,8 @@ final class MemoryFile {
    * they are written again.
    */
   private final BitSet lost = new BitSet();
+  /** Pages that were overwritten since the last flush. A power cut leaves each with its old or its new content. */
+  private final BitSet overwritten = new BitSet();
 
   MemoryFile(MemoryDisk disk, MemoryDisk.Directory directory, String name) {
     this.disk = disk;
@@ -50,6 +52,8 @@ final class MemoryFile {
 
   /** Forced bytes stay; of the others any prefix does, ending in zeros or in what was there before. */
   void losePower(Random random) {
+    overwritten.stream().filter(_ -> random.nextBoolean()).forEach(lost::set);
+    overwritten.clear();
     current = onDisk();
     lost.clear();
     int keep = lowest + random.nextInt(Math.max(size, forced.length) - lowest + 1);
@@ -145,6 +149,26 @@ final class MemoryFile {
     }
 
     @Override
+    public void write(ByteBuffer source, long position) throws IOException {
+      synchronized (disk) {
+        checkOpen();
+        int at = (int) position;
+        int count = Math.min(source.remaining(), size - at);
+        if (count > 0) {
+          disk.failWriteIfAsked();
+          current = current.clone(); // after a power cut, the flushed content is the same array
+          source.get(current, at, count);
+          lost.clear(at / PAGE, pages(at + count));
+          overwritten.set(at / PAGE, pages(at + count));
+          disk.step();
+        }
+        if (source.hasRemaining()) {
+          append(source);
+        }
+      }
+    }
+
+    @Override
     public int read(ByteBuffer target, long position) throws IOException {
       synchronized (disk) {
         checkOpen();
@@ -180,10 +204,12 @@ final class MemoryFile {
           disk.failForceIfAsked();
         } catch (IOException e) {
           lost.set(lowest / PAGE, pages(size));
+          lost.or(overwritten);
           throw e;
         }
         disk.step();
         forced = onDisk();
+        overwritten.clear();
         lowest = forced.length;
         disk.step();
       }

@@ -27,6 +27,14 @@ public interface SegmentFile extends AutoCloseable {
    */
   void append(ByteBuffer source) throws IOException;
 
+  /**
+   * Writes all remaining bytes of {@code source} at {@code position}, which must not be beyond the end of the file.
+   * Only the journal's replay overwrites a file, before the file has readers.
+   *
+   * @throws StorageFullException if the disk is full; some bytes may have been written
+   */
+  void write(ByteBuffer source, long position) throws IOException;
+
   /** Reads from {@code position} until the buffer is full or the file ends, and returns the number of bytes read. */
   int read(ByteBuffer target, long position) throws IOException;
 
@@ -34,7 +42,7 @@ public interface SegmentFile extends AutoCloseable {
   void truncate(long size) throws IOException;
 
   /**
-   * Flushes all earlier appends and truncations to disk (fsync). If the flush fails, their durability is unknown, even
+   * Flushes all earlier writes and truncations to disk (fsync). If the flush fails, their durability is unknown, even
    * if a later flush succeeds.
    */
   void flush() throws IOException;

@@ -52,6 +52,11 @@ final class LazyFile implements SegmentFile {
   }
 
   @Override
+  public void write(ByteBuffer source, long position) throws IOException {
+    opened().write(source, position);
+  }
+
+  @Override
   public int read(ByteBuffer target, long position) throws IOException {
     SegmentFile opened = file;
     if (opened == null && closed) {
