@@ -43,6 +43,7 @@ final class Journal {
   private volatile int maxRoundBytes;
   private final LongSupplier salts;
   private final List<JournalHalf> files;
+  private final JournalCopies copies = new JournalCopies();
   /** Whether both journal files exist and the log directory is marked as requiring them. */
   private boolean created;
   private JournalRound current;
@@ -107,11 +108,13 @@ final class Journal {
       throws IOException {
     int bytesBefore = current.file().entryBytes();
     for (PartitionLog log : logs) {
+      long fromOffset = log.durableOffset(); // read before the tail, because a concurrent flush may raise it
       LogTail tail = log.segments().tail();
       if (tail == null || (tail.size() > 0 && !current.accepts(tail, maxRoundBytes))) {
         notJournaled.add(log);
       } else if (tail.size() > 0) {
         createFiles();
+        copies.add(current.file(), log.segments(), fromOffset);
         if (current.add(log.segments(), tail)) {
           copied.add(new Copied(log.segments(), tail.view()));
         } else {
@@ -231,6 +234,19 @@ final class Journal {
     files.forEach(JournalHalf::requestErase);
   }
 
+  /**
+   * Like {@link #recordsDeleted}, but spares a file that has no record of the log below the offset. Those records must
+   * be durable, so that no later commit copies them. Waits for a commit that is writing entries.
+   */
+  void recordsDeletedBelow(LogSegments log, long offset) {
+    lock.lock();
+    try {
+      copies.eraseBelow(log, offset);
+    } finally {
+      lock.unlock();
+    }
+  }
+
   // ---- checkpoints
 
   /** Flushes all segments that have journal entries, and then discards those entries. */
@@ -319,6 +335,7 @@ final class Journal {
       lock.lock();
       try {
         previous.logs().clear();
+        copies.cleared(previous.file());
       } finally {
         lock.unlock();
       }

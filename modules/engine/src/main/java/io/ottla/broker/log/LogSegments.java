@@ -313,7 +313,7 @@ public final class LogSegments {
     synchronized (stateLock) {
       view = after;
     }
-    journal.recordsDeleted();
+    journal.recordsDeletedBelow(this, newStartOffset);
     int gone = before.segments().length - after.segments().length;
     for (int i = 0; i < gone; i++) {
       retired.deleteConflicting(before.segments()[i], directory);
@@ -345,7 +345,7 @@ public final class LogSegments {
       view = before.replaced(at, group.old().size(), group.fresh());
     }
     group.old().forEach(retired::add);
-    journal.recordsDeleted();
+    journal.recordsDeletedBelow(this, group.old().getLast().nextOffset());
     swaps++;
     return true;
   }
