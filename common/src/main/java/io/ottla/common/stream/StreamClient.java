@@ -111,13 +111,22 @@ public final class StreamClient {
   }
 
   private CompletableFuture<PeerResponse> send(int kind, Duration timeout, HeldMemory memory, Body body) {
+    // A refusal can arrive faster than a large body is encoded, so encoding it for each connection might never end.
+    ByteBuffer[] encoded = null;
+    boolean binary = false;
     while (true) {
       if (httpUntilMs > loop.nowMs()) {
         return loop.http().call(host, port, kind, timeout, memory, body.write(false));
       }
       ClientConnection current = connection;
-      CompletableFuture<PeerResponse> response = current == null ? null
-          : current.call(kind, timeout, memory, body.write(current.acceptsBinary()));
+      CompletableFuture<PeerResponse> response = null;
+      if (current != null && current.acceptsCalls()) {
+        if (encoded == null || (binary && !current.acceptsBinary())) {
+          binary = current.acceptsBinary();
+          encoded = body.write(binary);
+        }
+        response = current.call(kind, timeout, memory, encoded);
+      }
       if (current != null && response != null) {
         return current.isOpen() ? response : response.exceptionallyCompose(failure -> {
           if (!NoStreamException.isCauseOf(failure)) {

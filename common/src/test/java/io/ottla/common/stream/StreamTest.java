@@ -231,6 +231,21 @@ class StreamTest {
   }
 
   @Test
+  void aBodyIsEncodedOnceIfConnectionsAreRefusedDuringItsEncoding() throws Exception {
+    server.close();
+    int[] encodings = {0};
+    CompletableFuture<PeerResponse> response = client.call(ECHO, PATIENCE, HeldMemory.unlimited(), _ -> {
+      encodings[0]++;
+      if (encodings[0] < 20) {
+        call(ECHO, 1).handle((_, _) -> true).join(); // returns when the current connection has failed
+      }
+      return new ByteBuffer[] {ByteBuffer.allocate(1)};
+    });
+    assertThat(failure(response).wasRefused()).isTrue();
+    assertThat(encodings).containsExactly(1);
+  }
+
+  @Test
   void aCallAfterTheConnectionBrokeOpensAnother() throws Exception {
     int port = server.port();
     assertThat(call(ECHO, 1).join().ok()).isTrue();
