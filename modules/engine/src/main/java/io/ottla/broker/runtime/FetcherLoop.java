@@ -51,7 +51,7 @@ final class FetcherLoop implements AutoCloseable {
   private interface Continuation {
 
     /** Does the remaining work and returns how long to pause before the next fetch, or 0 for no pause. */
-    long pauseMs();
+    long pauseMs() throws InterruptedException;
   }
 
   /** An in-flight fetch request. */
@@ -96,6 +96,7 @@ final class FetcherLoop implements AutoCloseable {
         hurry(call);
       }
       changed = true;
+      monitor.notifyAll();
     }
     wakeups.release();
   }
@@ -215,12 +216,28 @@ final class FetcherLoop implements AutoCloseable {
     }
   }
 
-  private long onFetchFailed(Throwable failure) {
+  private long onFetchFailed(Throwable failure) throws InterruptedException {
     if (!(failure instanceof CancellationException)) {
       LOG.debug("event=fetch_failed leader={} reason=\"{}\"", leaderId,
           failure.getCause() == null ? failure : failure.getCause().getMessage());
     }
-    return isChanged() ? 0 : leaderBackoff.next(Backoff.FIRST_MS);
+    backOff();
+    return 0;
+  }
+
+  /**
+   * Waits before a retry. Unlike in {@link #pause}, removed partitions do not end the wait: a failover removes them one
+   * at a time, and each retry would list all remaining partitions.
+   */
+  private void backOff() throws InterruptedException {
+    synchronized (monitor) {
+      long leftNanos = changed ? 0 : TimeUnit.MILLISECONDS.toNanos(leaderBackoff.next(Backoff.FIRST_MS));
+      long endNanos = System.nanoTime() + leftNanos;
+      while (!changed && leftNanos > 0) {
+        TimeUnit.NANOSECONDS.timedWait(monitor, leftNanos);
+        leftNanos = endNanos - System.nanoTime();
+      }
+    }
   }
 
   /**
