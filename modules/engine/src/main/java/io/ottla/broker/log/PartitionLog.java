@@ -226,7 +226,7 @@ public final class PartitionLog implements ReplicaLog, AutoCloseable {
     segments.checkUsable();
     try {
       cleaned.limitRemovalHorizon(logEndOffset());
-      epochs.assignLeaderEpoch(epoch, logEndOffset());
+      epochs.assignLeaderEpoch(epoch, logEndOffset(), durableOffset());
     } catch (IOException e) {
       throw segments.failed("cannot record the start of epoch " + epoch, e);
     }

@@ -32,8 +32,8 @@ public interface ReplicaLog {
   EpochEnd endOffsetForEpoch(int epoch);
 
   /**
-   * Records that a leader's epoch begins at the log end offset. The epoch is durable on return or, on a full disk,
-   * before the next append. Repeating the call changes nothing.
+   * Records that a leader's epoch begins at the log end offset. The epoch is durable at the latest when its first
+   * record is durable. Repeating the call changes nothing.
    */
   void startEpoch(int epoch);
 

@@ -6,6 +6,7 @@ import io.ottla.broker.log.cleaner.RetentionPlan;
 import io.ottla.broker.log.port.PartitionMetadata;
 import io.ottla.common.id.TopicIdPartition;
 import io.ottla.common.record.AppendLimits;
+import io.ottla.common.record.BatchFormat;
 import io.ottla.common.record.Record;
 import io.ottla.common.record.RecordBatches;
 import io.ottla.seeds.SeedRange;
@@ -303,8 +304,10 @@ class PowerCutTest {
     boolean epochMayBeGone = tailLost || model.openTruncation != Long.MAX_VALUE || model.openReset >= 0
         || model.epoch < 0;
     if (!epochMayBeGone) {
+      // An epoch without records may be lost only if it directly follows the epoch of the last record.
+      boolean deferred = !model.records.isEmpty() && epochOfLastBatch(log) == model.epoch - 1;
       assertThat(log.latestEpoch()).as("%s, epochs %s, model end %d", log, log.epochs(), model.end()).isIn(model.epoch,
-          Math.max(model.epoch, model.openEpoch));
+          Math.max(model.epoch, model.openEpoch), deferred ? model.epoch - 1 : model.epoch);
     }
     assertThat(log.epochs()).allMatch(entry -> entry.startOffset() <= log.logEndOffset());
     model.openTruncation = Long.MAX_VALUE;
@@ -314,6 +317,11 @@ class PowerCutTest {
     verifyTimes(log, model);
     model.durable = log.durableOffset();
     model.epoch = log.latestEpoch();
+  }
+
+  private static int epochOfLastBatch(PartitionLog log) {
+    ByteBuffer batch = log.reader().read(log.logEndOffset() - 1, 1, log.logEndOffset()).readFully();
+    return BatchFormat.partitionLeaderEpoch(batch, batch.position());
   }
 
   private static void verifyTimes(PartitionLog log, Model model) {

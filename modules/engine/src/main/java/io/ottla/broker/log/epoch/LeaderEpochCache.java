@@ -13,9 +13,9 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>A change is durable on return, with three exceptions:
  * <ul>
- * <li>The epochs of replicated batches are deferred, because recovery reads them from the batches of the last segment
- * that follow the recovery point. They must be saved before that point or the log start offset passes
- * {@link #deferredFrom}, and before a segment rolls.
+ * <li>The epochs of replicated batches, and most epochs of a new leader, are deferred, because recovery reads them from
+ * the batches of the last segment that follow the recovery point. They must be saved before that point or the log start
+ * offset passes {@link #deferredFrom}, and before a segment rolls.
  * <li>Epochs below the log start offset stay in the file until its next write. Recovery removes them again.
  * <li>On a full disk, a change at the log end stays in memory, and the log calls {@link #save} before its next append.
  * A crash before that call loses no entry that describes a record.
@@ -94,8 +94,14 @@ public final class LeaderEpochCache {
     return new EpochEnd(epoch, end);
   }
 
-  /** Records that a leader epoch starts at the log end offset, replacing an earlier epoch that has no records. */
-  public void assignLeaderEpoch(int epoch, long logEndOffset) throws IOException {
+  /**
+   * Records that a leader epoch starts at the log end offset, replacing an earlier epoch that has no records.
+   *
+   * <p>The epoch is deferred only if it directly follows the epoch of the last durable record. A crash loses a deferred
+   * epoch that has no records, and a quorum recovery elects the log with the highest epoch. A log with an epoch in
+   * between would then win, although it may lack earlier records that this leader has committed.
+   */
+  public void assignLeaderEpoch(int epoch, long logEndOffset, long durableOffset) throws IOException {
     if (epoch == latestEpoch()) {
       return;
     }
@@ -103,7 +109,13 @@ public final class LeaderEpochCache {
       throw new IllegalStateException("cannot start leader epoch " + epoch + ": it is lower than the latest "
           + "entry " + entries.getLast());
     }
-    replaceOrDefer(with(entries, epoch, logEndOffset));
+    List<EpochEntry> next = with(entries, epoch, logEndOffset);
+    int durableEpoch = epochOf(durableOffset - 1);
+    if (durableEpoch >= 0 && epoch == durableEpoch + 1 && !unsaved) {
+      defer(next, logEndOffset);
+    } else {
+      replaceOrDefer(next);
+    }
   }
 
   /**
