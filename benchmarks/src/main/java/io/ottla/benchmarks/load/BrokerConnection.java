@@ -40,13 +40,18 @@ final class BrokerConnection implements AutoCloseable {
     return frame;
   }
 
-  void send(byte[] frame) throws IOException {
+  /** Connects unless the connection is open. */
+  Socket connect() throws IOException {
     if (socket == null) {
       socket = sockets.createSocket(address.getHost(), address.getPort());
       socket.setTcpNoDelay(true);
       socket.setSoTimeout(TIMEOUT_MS);
     }
-    socket.getOutputStream().write(frame);
+    return socket;
+  }
+
+  void send(byte[] frame) throws IOException {
+    connect().getOutputStream().write(frame);
   }
 
   /** Returns the body of the next response. */

@@ -14,8 +14,8 @@ import org.apache.kafka.common.message.MetadataResponseData;
 
 /** A cache of the addresses of a topic's leaders, which several producers share. Thread-safe. */
 final class Leaders implements AutoCloseable {
-  /** More frequent requests for many partitions would take CPU time from a failover. */
-  private static final double REFRESH_SECONDS = 0.05;
+  /** The default {@code retry.backoff.ms} of Kafka's producer. More requests would take CPU time from a failover. */
+  private static final double REFRESH_SECONDS = 0.1;
 
   private final List<BrokerConnection> brokers;
   private final byte[] request;

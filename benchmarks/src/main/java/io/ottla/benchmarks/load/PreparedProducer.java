@@ -12,6 +12,7 @@ import org.apache.kafka.common.message.ProduceRequestData;
 import org.apache.kafka.common.message.ProduceResponseData;
 import org.apache.kafka.common.protocol.Errors;
 import org.apache.kafka.common.record.internal.MemoryRecords;
+import org.jspecify.annotations.Nullable;
 
 /** Writes the same batch to each of its partitions with {@code acks=all}. It serializes again only after an error. */
 final class PreparedProducer implements AutoCloseable {
@@ -65,7 +66,7 @@ final class PreparedProducer implements AutoCloseable {
     List<Request> sent = new ArrayList<>();
     for (Request request : requests) {
       try {
-        request.connection.send(request.frame);
+        request.send();
         sent.add(request);
       } catch (IOException e) {
         retries.addAll(request.disconnect());
@@ -90,15 +91,27 @@ final class PreparedProducer implements AutoCloseable {
   private final class Request {
     final BrokerConnection connection;
     final List<Integer> numbers;
-    final byte[] frame;
+    private byte @Nullable [] frame;
 
     Request(String leader, List<Integer> numbers) {
       this.connection = connections.computeIfAbsent(leader, address -> new BrokerConnection(sockets, address));
       this.numbers = numbers;
+    }
+
+    /** Like Kafka's producer, this method serializes no request for a broker that refuses connections. */
+    void send() throws IOException {
+      connection.connect();
+      if (frame == null) {
+        frame = serialize();
+      }
+      connection.send(frame);
+    }
+
+    private byte[] serialize() {
       var request = new ProduceRequestData().setAcks((short) -1).setTimeoutMs(BrokerConnection.TIMEOUT_MS / 2);
       request.topicData().add(new ProduceRequestData.TopicProduceData().setName(topic).setPartitionData(numbers.stream()
           .map(number -> new ProduceRequestData.PartitionProduceData().setIndex(number).setRecords(batch)).toList()));
-      this.frame = BrokerConnection.frame(request);
+      return BrokerConnection.frame(request);
     }
 
     List<Integer> disconnect() {
