@@ -263,7 +263,7 @@ public final class MetadataApplier implements MetadataListener {
   }
 
   /**
-   * Starts all new leaderships concurrently. Each new leader must durably record the start of its epoch before it
+   * Starts all new leaderships concurrently. A new leader may have to durably record the start of its epoch before it
    * serves. After a broker failure, many leaderships start together and clients wait for all of them. A replica that
    * fails here is retried when its state is applied individually.
    */
