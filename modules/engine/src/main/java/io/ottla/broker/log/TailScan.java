@@ -50,6 +50,7 @@ final class TailScan {
     try (buffer) {
       scan(indexIntervalBytes);
     }
+    segment.writeIndexes();
   }
 
   private void scan(int indexIntervalBytes) throws IOException {

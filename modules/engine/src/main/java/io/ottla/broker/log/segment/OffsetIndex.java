@@ -23,7 +23,7 @@ public final class OffsetIndex {
   public static final int MAX_CACHED = 256;
   private static final int LOAD_BYTES = 8192 * ENTRY_BYTES;
 
-  private final SegmentFile file;
+  private final BufferedFile file;
   private volatile Tail tail = Tail.EMPTY;
   private volatile int count;
 
@@ -66,11 +66,11 @@ public final class OffsetIndex {
   }
 
   /** Creates an index over a file whose content is not validated yet. Call {@link #load} or {@link #clear} next. */
-  OffsetIndex(SegmentFile file) {
-    this.file = file;
+  OffsetIndex(SegmentFile file) throws IOException {
+    this.file = new BufferedFile(file);
   }
 
-  SegmentFile file() {
+  BufferedFile file() {
     return file;
   }
 

@@ -13,6 +13,8 @@ import org.jspecify.annotations.Nullable;
  */
 public final class Segment {
   public static final long NO_TIMESTAMP = -1;
+  /** How far the index files may lag behind the batches. Recovery after a crash reads that much more of the log. */
+  static final int INDEX_LAG_BYTES = 128 * 1024;
 
   private final long baseOffset;
   private final SegmentFile file;
@@ -23,6 +25,8 @@ public final class Segment {
   private volatile long largestTimestamp = NO_TIMESTAMP;
   private long offsetOfLargest;
   private int bytesSinceIndexEntry;
+  /** The position from which an index entry is written at once, together with the buffered entries. */
+  private long indexWritePosition;
   private boolean indexesFlushed;
   /** The largest timestamp of the first batch. After a restart or a truncation, it is loaded on first use. */
   private volatile @Nullable Long firstTimestamp;
@@ -207,8 +211,18 @@ public final class Segment {
       index.append((int) (lastOffset - baseOffset), position);
       times.advance(largestTimestamp, (int) (offsetOfLargest - baseOffset));
       bytesSinceIndexEntry = 0;
+      if (position >= indexWritePosition) {
+        writeIndexes();
+        indexWritePosition = (long) position + INDEX_LAG_BYTES;
+      }
     }
     bytesSinceIndexEntry += batchBytes;
+  }
+
+  /** Writes the buffered index entries without a flush. They stay buffered while the disk is full. */
+  public void writeIndexes() throws IOException {
+    index.file().writeIfSpace();
+    times.file().writeIfSpace();
   }
 
   private void updateLargestTimestamp(long timestamp, long lastOffset) {
@@ -221,6 +235,7 @@ public final class Segment {
   /** Appends the segment's largest timestamp as the final time index entry. Call this before {@link #seal}. */
   public void completeTimes() throws IOException {
     times.advance(largestTimestamp, (int) (offsetOfLargest - baseOffset));
+    times.file().writeBuffer();
   }
 
   /** Flushes the data and the indexes of a segment that receives no more appends. */
@@ -233,8 +248,8 @@ public final class Segment {
   /** Flushes the index files if they may have changed. A flush of the data file does not cover them. */
   public void flushIndexes() throws IOException {
     if (!indexesFlushed) {
-      index.file().flush();
-      times.file().flush();
+      index.file().flushWhatFits();
+      times.file().flushWhatFits();
       indexesFlushed = true;
     }
   }
@@ -247,6 +262,7 @@ public final class Segment {
   /** Durably truncates the segment to {@code newSize} bytes, which end at offset {@code newNextOffset}. */
   public void truncate(int newSize, long newNextOffset, int indexIntervalBytes) throws IOException {
     indexesFlushed = false;
+    indexWritePosition = 0;
     index.load(newSize);
     nextOffset = newNextOffset;
     size = newSize;

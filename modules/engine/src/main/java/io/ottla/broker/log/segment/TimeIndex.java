@@ -21,16 +21,16 @@ public final class TimeIndex {
 
   record Entry(long timestamp, int relativeOffset) {}
 
-  private final SegmentFile file;
+  private final BufferedFile file;
   private volatile int count;
   private long lastTimestamp = -1;
 
   /** Creates an index over a file whose content is not validated yet. Call {@link #load} or {@link #clear} next. */
-  TimeIndex(SegmentFile file) {
-    this.file = file;
+  TimeIndex(SegmentFile file) throws IOException {
+    this.file = new BufferedFile(file);
   }
 
-  SegmentFile file() {
+  BufferedFile file() {
     return file;
   }
 
@@ -102,7 +102,7 @@ public final class TimeIndex {
     try {
       advance(timestamp, relativeOffset);
     } catch (StorageFullException e) {
-      file.truncate((long) count * ENTRY_BYTES);
+      // The rejected entry has changed neither the file nor its buffer.
     }
   }
 
