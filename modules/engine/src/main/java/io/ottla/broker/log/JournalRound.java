@@ -95,7 +95,7 @@ final class JournalRound {
 
   /** Returns the part of the buffer for the batches of the next entry. */
   private ByteBuffer reserve(int batchBytes) throws IOException {
-    int bytes = JournalEntry.HEADER_BYTES + batchBytes;
+    int bytes = JournalEntry.HEADER_BYTES + batchBytes + JournalHalf.PAGE_BYTES;
     if (buffer.remaining() < bytes && buffer.capacity() < LARGE_BUFFER_BYTES) {
       // A direct buffer saves one copy in each read and write, but only a busy journal is worth its memory.
       ByteBuffer larger = buffer.position() + bytes <= SMALL_BUFFER_BYTES ? ByteBuffer.allocate(SMALL_BUFFER_BYTES)

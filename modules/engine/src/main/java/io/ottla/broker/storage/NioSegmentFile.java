@@ -32,7 +32,7 @@ final class NioSegmentFile implements SegmentFile, JournalFile {
   }
 
   /**
-   * The maximum size of one read or write. The JDK copies heap data through a direct buffer of the size of the
+   * The maximum size of one read or write of heap data. The JDK copies it through a direct buffer of the size of the
    * transfer, and caches that buffer per thread.
    */
   private static final int PIECE_BYTES = 128 * 1024;
@@ -147,7 +147,8 @@ final class NioSegmentFile implements SegmentFile, JournalFile {
   }
 
   private static ByteBuffer piece(ByteBuffer buffer) {
-    return buffer.slice(buffer.position(), Math.min(buffer.remaining(), PIECE_BYTES));
+    return buffer.isDirect() ? buffer.slice()
+        : buffer.slice(buffer.position(), Math.min(buffer.remaining(), PIECE_BYTES));
   }
 
   @Override

@@ -16,6 +16,7 @@ import org.jspecify.annotations.Nullable;
  * as much. One thread at a time may modify the file; any thread may flush it.
  */
 public final class JournalHalf {
+  public static final int PAGE_BYTES = 4096;
   private static final int SPARE_BYTES = 256 * 1024;
   private static final ByteBuffer ZEROS = ByteBuffer.allocate(SPARE_BYTES).asReadOnlyBuffer();
 
@@ -98,10 +99,21 @@ public final class JournalHalf {
     return writes;
   }
 
-  /** Appends entries. If the disk has no space for all of them, the file must be cleared before the next append. */
+  /**
+   * Appends entries. If the disk has no space for all of them, the file must be cleared before the next append.
+   *
+   * @param entries a buffer with a spare capacity of {@link #PAGE_BYTES}
+   */
   @SuppressWarnings("NonAtomicVolatileUpdate") // only one thread at a time appends
   public void append(ByteBuffer entries) throws IOException {
     int bytes = entries.remaining();
+    // Overwrite the rest of a new page with zeros. The kernel would otherwise read an uncached page from the disk.
+    int inLastPage = (size + bytes) % PAGE_BYTES;
+    if (inLastPage > 0 && inLastPage <= bytes && size + bytes < length) {
+      int end = entries.limit();
+      int padding = Math.min(PAGE_BYTES - inLastPage, length - size - bytes);
+      entries.limit(end + padding).put(end, ZEROS, 0, padding);
+    }
     opened().write(entries, size);
     size += bytes;
     length = Math.max(length, size);
