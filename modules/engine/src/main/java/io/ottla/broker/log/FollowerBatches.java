@@ -23,13 +23,16 @@ record FollowerBatches(TopicIdPartition id, ByteBuffer bytes, int leaderEpoch) {
    * when the leader's log start offset lies inside the batch.
    */
   boolean beginBefore(long logEndOffset) {
-    int at = bytes.position();
-    boolean begins = BatchValidator.headerProblem(bytes, at, bytes.limit()) == null && firstOffset() < logEndOffset
-        && BatchFormat.lastOffset(bytes, at) >= logEndOffset;
+    boolean begins = straddles(logEndOffset);
     if (begins) {
-      check(at, firstOffset(), -1);
+      check(bytes.position(), firstOffset(), -1);
     }
     return begins;
+  }
+
+  private boolean straddles(long offset) {
+    return BatchValidator.headerProblem(bytes, bytes.position(), bytes.limit()) == null && firstOffset() < offset
+        && BatchFormat.lastOffset(bytes, bytes.position()) >= offset;
   }
 
   long firstOffset() {
@@ -43,8 +46,8 @@ record FollowerBatches(TopicIdPartition id, ByteBuffer bytes, int leaderEpoch) {
    */
   void trimVacancy(long logEndOffset) {
     int at = bytes.position();
-    boolean vacancy = BatchValidator.problem(bytes, at, bytes.limit()) == null && BatchCleaning.isVacancy(bytes, at);
-    if (vacancy && firstOffset() < logEndOffset && BatchFormat.lastOffset(bytes, at) >= logEndOffset) {
+    if (straddles(logEndOffset) && BatchValidator.problem(bytes, at, bytes.limit()) == null
+        && BatchCleaning.isVacancy(bytes, at)) {
       BatchCleaning.beginAt(bytes, at, logEndOffset);
     }
   }
