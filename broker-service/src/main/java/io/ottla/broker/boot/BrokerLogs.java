@@ -1,6 +1,7 @@
 package io.ottla.broker.boot;
 
 import io.ottla.broker.coordinator.core.Now;
+import io.ottla.broker.heap.HeapAccount;
 import io.ottla.broker.heap.HeapLedger;
 import io.ottla.broker.heap.HeapShare;
 import io.ottla.broker.lifecycle.BrokerSession;
@@ -40,7 +41,8 @@ final class BrokerLogs {
     GuardBudget guards = new GuardBudget(heap.account(HeapShare.IDEMPOTENCY_KEYS), config.idempotency().minWindowMs(),
         node.clock()::millis, () -> time.get().earliestMs(), () -> time.get().epochMs());
     LogBudget budget = new LogBudget(heap.account(HeapShare.SEGMENTS), node.clock()::millis).withGuards(guards)
-        .withProducers(producerBudget()).withSearches(LargeBatchMemory.of(node.memory(), MemoryUse.READ));
+        .withProducers(producerBudget()).withSearches(LargeBatchMemory.of(node.memory(), MemoryUse.READ))
+        .withLastAppends(HeapAccount.fixed(heap.plan().lastAppends()));
     return new LogConfig(config.broker().segmentBytes(), config.broker().indexIntervalBytes(), AppendLimits.DEFAULT)
         .within(budget);
   }

@@ -62,6 +62,11 @@ public record HeapPlan(long heapBytes, boolean hasBucket) {
     return heapBytes / 4 * 3 - requests() - remoteStorage();
   }
 
+  /** Returns the part of that quarter for copies of the appends that are not journaled and replicated yet. */
+  public long lastAppends() {
+    return heapBytes / 64;
+  }
+
   /**
    * Returns the bound for the state that all coordinators keep in memory. A broker may take over the state of many
    * others, so the bound includes the memory for requests.

@@ -96,7 +96,7 @@ public final class LogAppender implements ReplicaLog.Appender {
   private AppendResult writeMarker(TransactionMarker marker, int leaderEpoch, long nowMs) {
     ByteBuffer batch = marker.toBatch(nowMs);
     BatchFormat.stamp(batch, 0, segments.logEndOffset(), leaderEpoch);
-    return write(batch, epochs.entries(), nowMs);
+    return write(batch, epochs.entries(), nowMs, LastAppend.MAX_BYTES);
   }
 
   private void requireEpoch(int leaderEpoch) {
@@ -117,7 +117,7 @@ public final class LogAppender implements ReplicaLog.Appender {
       offset = BatchFormat.lastOffset(batches, at) + 1;
       at += BatchFormat.sizeInBytes(batches, at);
     }
-    return write(batches, epochs.entries(), nowMs);
+    return write(batches, epochs.entries(), nowMs, LastAppend.MAX_BYTES);
   }
 
   @Override
@@ -144,7 +144,9 @@ public final class LogAppender implements ReplicaLog.Appender {
     long end = segments.logEndOffset();
     sent.trimVacancy(end);
     int lastEpoch = end > segments.logStartOffset() ? epochs.epochOf(end - 1) : -1;
-    return write(batches, sent.check(end, lastEpoch, epochs.entries()), TimestampRules.NONE);
+    // On a follower, only the journal reads the batches again.
+    return write(batches, sent.check(end, lastEpoch, epochs.entries()), TimestampRules.NONE,
+        FlushPlan.SMALL_TAIL_BYTES);
   }
 
   /** Predicts whether {@link #appendAsFollower} will flush files. The batches need not be valid. */
@@ -222,7 +224,7 @@ public final class LogAppender implements ReplicaLog.Appender {
   }
 
   /** Writes validated batches with assigned offsets, rolls segments as needed, and publishes all of them atomically. */
-  private AppendResult write(ByteBuffer batches, List<EpochEntry> nextEpochs, long nowMs) {
+  private AppendResult write(ByteBuffer batches, List<EpochEntry> nextEpochs, long nowMs, int maxCachedBytes) {
     if (!batches.hasRemaining()) {
       return new AppendResult(segments.logEndOffset(), segments.logEndOffset(), 0, 0);
     }
@@ -234,6 +236,7 @@ public final class LogAppender implements ReplicaLog.Appender {
       epochs.defer(nextEpochs, before.logEndOffset());
 
       segments.publish(before, append);
+      segments.lastAppend().store(segments.view(), before.logEndOffset(), batches, maxCachedBytes);
       guards.appended(batches, before, segments.view());
       producers.appended(batches, nowMs, before, segments.view());
       return new AppendResult(before.logEndOffset(), segments.logEndOffset(), count, batches.remaining());

@@ -25,6 +25,7 @@ public final class LogBudget {
   private final ProducerBudget producers;
   private final GuardBudget guards;
   private final RecordMemory searches;
+  private final HeapAccount lastAppends;
   private final @Nullable LongSupplier clockMs;
   private final AtomicInteger logs = new AtomicInteger();
 
@@ -34,31 +35,42 @@ public final class LogBudget {
    * @param clockMs the broker's monotonic clock
    */
   public LogBudget(HeapAccount segments, @Nullable LongSupplier clockMs) {
-    this(segments, ProducerBudget.unlimited(), GuardBudget.unlimited(), RecordMemory.UNLIMITED, clockMs);
+    this(segments, ProducerBudget.unlimited(), GuardBudget.unlimited(), RecordMemory.UNLIMITED,
+        HeapAccount.unlimited(), clockMs);
   }
 
   private LogBudget(HeapAccount segments, ProducerBudget producers, GuardBudget guards, RecordMemory searches,
-      @Nullable LongSupplier clockMs) {
+      HeapAccount lastAppends, @Nullable LongSupplier clockMs) {
     this.segments = segments;
     this.producers = producers;
     this.guards = guards;
     this.searches = searches;
+    this.lastAppends = lastAppends;
     this.clockMs = clockMs;
   }
 
   /** Returns a budget with the same limits, and with this budget for idempotency keys and producer sessions. */
   public LogBudget withGuards(GuardBudget newGuards) {
-    return new LogBudget(segments, producers, newGuards, searches, clockMs);
+    return new LogBudget(segments, producers, newGuards, searches, lastAppends, clockMs);
   }
 
   /** Returns a budget with the same limits, and with this budget for producer state. */
   public LogBudget withProducers(ProducerBudget newProducers) {
-    return new LogBudget(segments, newProducers, guards, searches, clockMs);
+    return new LogBudget(segments, newProducers, guards, searches, lastAppends, clockMs);
   }
 
   /** Returns a budget with the same limits, and with this memory for the large batches that timestamp searches read. */
   public LogBudget withSearches(RecordMemory newSearches) {
-    return new LogBudget(segments, producers, guards, newSearches, clockMs);
+    return new LogBudget(segments, producers, guards, newSearches, lastAppends, clockMs);
+  }
+
+  /** Returns a budget with the same limits, and with this memory for the {@link LastAppend} of all logs. */
+  public LogBudget withLastAppends(HeapAccount newLastAppends) {
+    return new LogBudget(segments, producers, guards, searches, newLastAppends, clockMs);
+  }
+
+  HeapAccount lastAppends() {
+    return lastAppends;
   }
 
   public RecordMemory searches() {

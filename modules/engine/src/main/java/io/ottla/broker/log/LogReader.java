@@ -49,6 +49,16 @@ public final class LogReader {
         snapshot -> locate(snapshot, startOffset, maxBytes, upTo));
   }
 
+  /**
+   * Returns the batches from {@code startOffset} to the log end if they are the {@link LastAppend}, and otherwise null.
+   * The caller must not change them.
+   */
+  public @Nullable ByteBuffer cachedFrom(long startOffset) {
+    segments.checkUsable();
+    LogView view = segments.view();
+    return startOffset < view.logStartOffset() ? null : segments.lastAppend().get(view, startOffset);
+  }
+
   /** Returns the base offset of the active segment, at which the closed segments end. */
   public long activeSegmentOffset() {
     LogView view = segments.view();

@@ -28,6 +28,7 @@ public final class LogSegments {
   private final Journal journal;
   private final RetiredSegments retired = new RetiredSegments();
   private final RollLimiter limiter;
+  private final LastAppend lastAppend;
   private volatile LogConfig config;
 
   /** Guards changes of {@link #view} and of the offsets together; never held across I/O. */
@@ -49,6 +50,7 @@ public final class LogSegments {
     this.directory = directory;
     this.config = config;
     this.limiter = new RollLimiter(directory.metadata().id(), config.budget(), view.segments().length);
+    this.lastAppend = new LastAppend(config.budget().lastAppends());
     this.view = view;
     this.durableOffset = view.logEndOffset();
     this.durableSize = view.activeSize();
@@ -73,6 +75,10 @@ public final class LogSegments {
 
   public LogView view() {
     return view;
+  }
+
+  LastAppend lastAppend() {
+    return lastAppend;
   }
 
   long logStartOffset() {
@@ -125,7 +131,8 @@ public final class LogSegments {
   @Nullable
   LogTail tail() {
     synchronized (stateLock) {
-      return closed || failure != null || view.segments().length == 0 ? null : new LogTail(view, durableSize);
+      return closed || failure != null || view.segments().length == 0 ? null
+          : new LogTail(view, durableSize, lastAppend.get(view, durableOffset));
     }
   }
 
@@ -263,6 +270,7 @@ public final class LogSegments {
       }
       recoveryPoint = Math.min(recoveryPoint, shorter.logEndOffset());
     }
+    lastAppend.releaseUpTo(Long.MAX_VALUE);
     leaveJournal();
   }
 
@@ -289,6 +297,7 @@ public final class LogSegments {
 
   /** Deletes all segments and durably creates the first segment of a new, empty log. */
   void restart(long newStartOffset, boolean withProducers) throws IOException {
+    lastAppend.releaseUpTo(Long.MAX_VALUE);
     LogView before = view;
     synchronized (stateLock) {
       view = before.reset(newStartOffset);
@@ -385,6 +394,7 @@ public final class LogSegments {
     closed = true;
     journal.recordsDeleted();
     limiter.close();
+    lastAppend.releaseUpTo(Long.MAX_VALUE);
     IOException first = null;
     try {
       retired.close();
@@ -436,8 +446,9 @@ public final class LogSegments {
    * segment.
    *
    * @param position the byte position of the first such batch in the active segment
+   * @param cached the batches, if they are the log's {@link LastAppend}
    */
-  record LogTail(LogView view, int position) {
+  record LogTail(LogView view, int position, @Nullable ByteBuffer cached) {
     int size() {
       return view.activeSize() - position;
     }
@@ -447,6 +458,10 @@ public final class LogSegments {
      * corrupt. The caller then flushes the segment instead, which reports a failure of the file.
      */
     boolean readInto(ByteBuffer batches) {
+      if (cached != null && cached.remaining() == size()) {
+        batches.put(cached.duplicate()).flip();
+        return true;
+      }
       try {
         if (view.active().file().read(batches, position) < size()) {
           return false;

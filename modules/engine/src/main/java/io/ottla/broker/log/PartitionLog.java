@@ -232,6 +232,10 @@ public final class PartitionLog implements ReplicaLog, AutoCloseable {
     }
   }
 
+  public LastAppend lastAppend() {
+    return segments.lastAppend();
+  }
+
   // ---- closing
 
   /** Flushes and closes the files. After a failure, closes them without a flush. */

@@ -325,9 +325,14 @@ public final class LocalReplica {
     }
     try {
       flush.run();
-      asLeader(leader -> {
-        leader.onFlushed();
-        settle();
+      lock.run(() -> {
+        LeaderReplica leader = leader();
+        if (leader == null) {
+          releaseLastAppend();
+        } else {
+          leader.onFlushed();
+          settle();
+        }
       });
     } catch (LogFailedException e) {
       failed(e);
@@ -680,6 +685,13 @@ public final class LocalReplica {
     LeaderReplica leader = core.leader();
     waiters.settle(leader == null ? log.logStartOffset() : leader.sharedStart(), log.logEndOffset(),
         readableEnd(Isolation.READ_COMMITTED));
+    releaseLastAppend();
+  }
+
+  /** Releases the cached append once neither the journal nor an in-sync follower needs it. */
+  private void releaseLastAppend() {
+    long journaled = context.flushBeforeAck() ? log.durableOffset() : Long.MAX_VALUE;
+    log.lastAppend().releaseUpTo(core.leader() == null ? journaled : Math.min(journaled, core.highWatermark()));
   }
 
   /** Returns the offset below which a consumer with this isolation level may read. */

@@ -393,6 +393,10 @@ public final class Partition {
         int pageBytes = Math.max(maxBytes, MIN_PRODUCER_PAGE_BYTES);
         return pageBytes > abortAboveBytes ? null : withProducers(part, cursor, pageBytes);
       }
+      ByteBuffer cached = upTo == Long.MAX_VALUE ? log.reader().cachedFrom(fromOffset) : null;
+      if (cached != null && cached.remaining() <= maxBytes) {
+        return cached.remaining() > abortAboveBytes ? null : part.with(cached);
+      }
       LogSlice slice = log.reader().read(fromOffset, maxBytes, upTo);
       if (slice.isEmpty() && upTo < Long.MAX_VALUE) { // compaction has merged the batches on both sides of the offset
         slice = log.reader().read(fromOffset, 1, Long.MAX_VALUE);
