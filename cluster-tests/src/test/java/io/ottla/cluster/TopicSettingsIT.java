@@ -90,9 +90,16 @@ class TopicSettingsIT {
             .hasOnlyElementsOfType(WriteOutcome.Acknowledged.class);
       }
     }
+    // The broker writes its buffered index entries when it indexes the batch after a large one.
+    for (String last : List.of("\"" + "x".repeat(140_000) + "\"", value)) {
+      for (String topic : List.of("dense", "sparse")) {
+        assertThat(cluster.api(broker).produce(topic, List.of(new KeyedValue("a", last)), LIMIT))
+            .hasOnlyElementsOfType(WriteOutcome.Acknowledged.class);
+      }
+    }
     List<Long> indexes = indexBytes(broker);
-    assertThat(indexes.removeLast()).as("an entry for each batch but the first").isEqualTo(8 * 11);
-    assertThat(indexes.getLast()).as("an entry for every 4 KiB").isBetween(8L, 16L);
+    assertThat(indexes.removeLast()).as("an entry for each batch but the first").isEqualTo(8 * 13);
+    assertThat(indexes.getLast()).as("an entry for every 4 KiB").isBetween(16L, 24L);
     Waiting.until("only the newest record of the key is left", LIMIT, () -> records(broker, "compacted").size() <= 2);
   }
 

@@ -3,6 +3,7 @@ package io.ottla.broker.log;
 import io.ottla.broker.log.epoch.EpochEntry;
 import io.ottla.broker.log.epoch.LeaderEpochCache;
 import io.ottla.broker.log.port.SegmentFile;
+import io.ottla.broker.log.port.StorageFullException;
 import io.ottla.broker.log.segment.ScanBuffer;
 import io.ottla.broker.log.segment.Segment;
 import io.ottla.broker.log.segment.UnflushedTail;
@@ -58,7 +59,11 @@ final class TailScan {
       int at = position - chunkAt;
       int size = BatchFormat.sizeInBytes(chunk, at);
       long last = BatchFormat.lastOffset(chunk, at);
-      segment.indexBatch(last, Segment.maxRecordTimestamp(chunk, at), position, size, indexIntervalBytes);
+      try {
+        segment.indexBatch(last, Segment.maxRecordTimestamp(chunk, at), position, size, indexIntervalBytes);
+      } catch (StorageFullException e) {
+        // A log must open on a full disk, and its indexes stay valid without this entry.
+      }
       epoch = BatchFormat.partitionLeaderEpoch(chunk, at);
       epochs = LeaderEpochCache.with(epochs, epoch, nextOffset);
       if (unflushedTail == null && last >= knownDurable) {

@@ -157,7 +157,7 @@ public final class OffsetIndex {
 
   /** Flushes the file and drops the cached entries. Called when the segment is rolled. */
   void seal() throws IOException {
-    file.flush();
+    file.flushWhatFits();
     tail = Tail.EMPTY;
   }
 
