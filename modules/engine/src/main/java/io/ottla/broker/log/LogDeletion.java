@@ -78,7 +78,7 @@ public final class LogDeletion implements ReplicaLog.Deletion {
     if (!hasOnlyDeletedRecords()) {
       return;
     }
-    segments.roll(); // no epoch is deferred, because no record follows the log start offset
+    segments.roll(); // no record follows the log start offset, so no deferred epoch has records
     try {
       producers.beforeDeletion(segments.logEndOffset());
       segments.startAt(segments.logStartOffset());

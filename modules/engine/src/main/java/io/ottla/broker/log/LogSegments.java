@@ -242,7 +242,7 @@ public final class LogSegments {
     }
   }
 
-  /** Starts a new active segment. No leader epoch may be deferred; {@link LogAppender#roll} ensures that. */
+  /** Starts a new active segment. No deferred epoch may have records; {@link LogAppender#roll} ensures that. */
   public void roll() {
     LogView before = view;
     PendingAppend append = write();

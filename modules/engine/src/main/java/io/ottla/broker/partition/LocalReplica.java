@@ -425,14 +425,19 @@ public final class LocalReplica {
 
   /** Completes the delayed requests of a replica that has gone offline, as if its leadership had ended. */
   public void abandonWaits() {
-    lock.run(() -> waiters.abandon("the storage failed before the records were acknowledged; they may commit later"));
+    lock.run(() -> abandon("the storage failed before the records were acknowledged; they may commit later"));
+  }
+
+  private void abandon(String reason) {
+    waiters.abandon(reason);
+    log.lastAppend().releaseUpTo(Long.MAX_VALUE);
   }
 
   /** Stops serving requests. Called when the replica is deleted or the broker stops. */
   public void close() {
     lock.run(() -> {
       closed = true;
-      waiters.abandon("the partition was closed before the records were acknowledged");
+      abandon("the partition was closed before the records were acknowledged");
     });
     context.observer().closed(topic);
   }

@@ -111,10 +111,11 @@ public final class MemoryDisk implements LogDirectory {
   }
 
   /**
-   * Forces work again. What one has failed to write to a file can still be read, and no later force of that file writes
-   * it.
+   * Reads and forces work again. What a force has failed to write to a file can still be read, and no later force of
+   * that file writes it.
    */
   public synchronized void repair() {
+    readsFail = false;
     failingFlush = -1;
     forcesToFailure = Integer.MAX_VALUE;
   }

@@ -59,10 +59,14 @@ abstract class SteppedBrokers {
 
   void start(int id) throws InterruptedException {
     brokers.put(id, TestHost.stepped(id, log.image().broker(id).orElseThrow().brokerEpoch(),
-        decorate(id, disks.computeIfAbsent(id, _ -> new MemoryDisk())), this::readClock));
+        List.of(decorate(id, disks.computeIfAbsent(id, _ -> new MemoryDisk()))), this::readClock, durability()));
     Leases.grant(broker(id).session);
     Leases.confirmTime(broker(id).clock);
     publish();
+  }
+
+  String durability() {
+    return "sync";
   }
 
   /** Lets a test observe the disk of a broker. */

@@ -24,6 +24,7 @@ import io.ottla.broker.partition.RetentionHolds;
 import io.ottla.broker.replica.PartitionReplica;
 import io.ottla.broker.storage.IsolatedLogDirectory;
 import io.ottla.broker.storage.NioLogDirectory;
+import io.ottla.common.config.Durability;
 import io.ottla.common.config.NodeConfig;
 import io.ottla.common.config.NodeSettings;
 import io.ottla.common.disk.DirectoryIo;
@@ -148,7 +149,13 @@ final class TestHost implements AutoCloseable {
 
   static TestHost stepped(int id, long brokerEpoch, List<LogDirectory> directories, MonotonicClock clock)
       throws InterruptedException {
-    return new TestHost(config(Path.of("unused"), id, "sync"), brokerEpoch, NOBODY, EventLoop.NONE, directories, clock);
+    return stepped(id, brokerEpoch, directories, clock, "sync");
+  }
+
+  static TestHost stepped(int id, long brokerEpoch, List<LogDirectory> directories, MonotonicClock clock,
+      String durability) throws InterruptedException {
+    return new TestHost(config(Path.of("unused"), id, durability), brokerEpoch, NOBODY, EventLoop.NONE, directories,
+        clock);
   }
 
   private TestHost(NodeConfig config, long brokerEpoch, LeaderFetchCalls leaders, EventLoop loop,
@@ -178,7 +185,7 @@ final class TestHost implements AutoCloseable {
         catalog);
     ControllerCalls controllers = new AbsentControllers(brokerEpoch, registeredTopics, adminResponses);
     new Registrar(config, controllers, session, new UUID(3, brokerEpoch)).register(evidence, MetadataLog.CLUSTER);
-    fetchers = stepped == null ? null : steppedFetchers();
+    fetchers = stepped == null ? null : steppedFetchers(config.broker().durability() == Durability.SYNC);
     manager = new ReplicaManager(new ReplicaManager.Parts(dirs, logConfig, config.broker(), session, controllers,
         leaders, clock, new SecureRandomSource(), failures::add, MemoryBudget.unlimited(), PartitionObserver.NONE, loop,
         (_, _, _, _) -> verification, config.cleaner(), HeapAccount.unlimited(), RetentionHolds.NONE,
@@ -190,9 +197,9 @@ final class TestHost implements AutoCloseable {
     }
   }
 
-  private Fetchers steppedFetchers() {
+  private Fetchers steppedFetchers(boolean flushBeforeAck) {
     return new Fetchers(new FetchServices(clock, session,
-        new FetchServices.FetchSettings(500, 1 << 20, 10 << 20, true, false, 2), NOBODY, _ -> Optional.empty(),
+        new FetchServices.FetchSettings(500, 1 << 20, 10 << 20, flushBeforeAck, false, 2), NOBODY, _ -> Optional.empty(),
         new AtomicLong(), failures::add, MemoryBudget.unlimited(), EventLoop.NONE,
         BrokerThrottle.receiving(session.brokerId(), this::image, clock)), () -> image().level(), _ -> {});
   }
