@@ -199,7 +199,8 @@ final class TestHost implements AutoCloseable {
 
   private Fetchers steppedFetchers(boolean flushBeforeAck) {
     return new Fetchers(new FetchServices(clock, session,
-        new FetchServices.FetchSettings(500, 1 << 20, 10 << 20, flushBeforeAck, false, 2), NOBODY, _ -> Optional.empty(),
+        new FetchServices.FetchSettings(500, 1 << 20, 10 << 20, flushBeforeAck, false, 2), NOBODY,
+        _ -> Optional.empty(),
         new AtomicLong(), failures::add, MemoryBudget.unlimited(), EventLoop.NONE,
         BrokerThrottle.receiving(session.brokerId(), this::image, clock)), () -> image().level(), _ -> {});
   }
