@@ -4,7 +4,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.ottla.broker.heap.HeapAccount;
 import java.nio.ByteBuffer;
-import java.util.Arrays;
 import java.util.List;
 import java.util.Random;
 import org.junit.jupiter.api.BeforeEach;
@@ -39,7 +38,7 @@ final class LastAppendTest {
     append(Batches.of("a"));
     ByteBuffer batch = Batches.of("b", "c");
     append(batch);
-    Arrays.fill(batch.array(), (byte) 0);
+    batch.put(0, new byte[batch.limit()]);
     assertThat(log.reader().cachedFrom(1)).isEqualTo(log.reader().read(1, 1_000, 3).readFully());
     assertThat(List.of(0L, 2L, 3L)).allMatch(offset -> log.reader().cachedFrom(offset) == null);
   }
