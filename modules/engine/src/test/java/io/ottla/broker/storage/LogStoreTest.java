@@ -126,10 +126,7 @@ class LogStoreTest {
         }));
   }
 
-  /**
-   * A new log has no indexes before they have something to say: where one cannot be made, that append is refused, and
-   * nothing else.
-   */
+  /** While an index file cannot be created, its entries stay buffered. Only an append that needs the file fails. */
   @Test
   void anIndexThatCannotBeMadeYetCostsOneAppend() throws IOException {
     AtomicBoolean fails = new AtomicBoolean();
@@ -142,10 +139,12 @@ class LogStoreTest {
     assertThat(index).doesNotExist();
 
     fails.set(true);
-    assertThatThrownBy(() -> append(log, 3)).isInstanceOfSatisfying(OttlaException.class,
+    append(log, 3);
+    assertThat(index).doesNotExist();
+    assertThatThrownBy(() -> append(log, 200)).isInstanceOfSatisfying(OttlaException.class,
         e -> assertThat(e.code()).isEqualTo(ErrorCode.STORAGE_FULL));
     long end = log.logEndOffset();
-    assertThat(end).isBetween(2L, 4L);
+    assertThat(end).isGreaterThanOrEqualTo(5);
     fails.set(false);
     append(log, 3);
     log.flush();
