@@ -168,7 +168,8 @@ class AllocationTest {
       PartitionLog log = store.create(new PartitionMetadata(id, "t", new UUID(2, 2)));
       log.startEpoch(1);
       ByteBuffer batch = batch();
-      expect(6, "append", () -> log.appender().appendAsLeader(batch, 1, NOW));
+      // An append keeps one copy of the batch, which saves each follower the read below.
+      expect(129, "append", () -> log.appender().appendAsLeader(batch, 1, NOW));
       expect(170, "read", () -> log.reader().verified(log.reader().read(0, 1, RECORDS)));
       ByteBuffer stored = log.reader().verified(log.reader().read(0, 1, RECORDS));
       expect(209, "take out", () -> RecordBatches.records(stored, 0, RECORDS));
