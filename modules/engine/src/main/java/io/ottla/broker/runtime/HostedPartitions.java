@@ -23,7 +23,6 @@ import io.ottla.common.metadata.TopicOrigin;
 import io.ottla.common.random.RandomSource;
 import java.util.ArrayList;
 import java.util.Collection;
-import java.util.Collections;
 import java.util.Comparator;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
@@ -35,8 +34,6 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.UUID;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.concurrent.atomic.AtomicBoolean;
-import java.util.function.BooleanSupplier;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -68,8 +65,6 @@ final class HostedPartitions {
   private final DirectoryTasks tasks;
   private final RecoveredLogs recovered;
   private final Map<TopicIdPartition, Long> checkpointedHighWatermarks = new ConcurrentHashMap<>();
-  /** Log directories whose manifest (list of hosted replicas) still names a replica that was re-created elsewhere. */
-  private final Set<LogDir> outdatedManifests = ConcurrentHashMap.newKeySet();
   /** The logs that this process has created and has not put into service yet. */
   private final Set<TopicIdPartition> newLogs = ConcurrentHashMap.newKeySet();
   private final Map<TopicIdPartition, Partition> hosted = new ConcurrentHashMap<>();
@@ -175,7 +170,7 @@ final class HostedPartitions {
     return left;
   }
 
-  private static Comparator<LogDir> emptiestFirst(List<LogDir> candidates, Map<LogDir, List<TopicIdPartition>> placed) {
+  static Comparator<LogDir> emptiestFirst(List<LogDir> candidates, Map<LogDir, List<TopicIdPartition>> placed) {
     return LogDir.bySpace(candidates)
         .thenComparingInt(dir -> dir.replicas() + placed.getOrDefault(dir, List.of()).size());
   }
@@ -186,7 +181,7 @@ final class HostedPartitions {
         && directoryOf(id) == null;
   }
 
-  private boolean acceptsLogs(LogDir dir) {
+  boolean acceptsLogs(LogDir dir) {
     return dir.isOnline() && !tasks.isBlocked(dir);
   }
 
@@ -236,7 +231,7 @@ final class HostedPartitions {
   }
 
   /** Creates a log; empty if the directory has no space or has failed. */
-  private Optional<PartitionLog> createOne(LogDir dir, TopicIdPartition id, TopicImage topic, MetadataImage image) {
+  Optional<PartitionLog> createOne(LogDir dir, TopicIdPartition id, TopicImage topic, MetadataImage image) {
     try {
       return dir.isOnline() ? Optional.of(create(dir, List.of(id), image).getFirst()) : Optional.empty();
     } catch (OttlaException e) {
@@ -250,7 +245,7 @@ final class HostedPartitions {
   }
 
   /** Creates logs in one batch. If that fails, it returns no logs, and the caller retries them one by one. */
-  private List<PartitionLog> createTogether(LogDir dir, List<TopicIdPartition> ids, MetadataImage image) {
+  List<PartitionLog> createTogether(LogDir dir, List<TopicIdPartition> ids, MetadataImage image) {
     try {
       return create(dir, ids, image);
     } catch (LogFailedException e) {
@@ -289,7 +284,7 @@ final class HostedPartitions {
         isKnown ? state.leaderEpoch() : NewLog.NO_EPOCH);
   }
 
-  private LocalReplica host(LogDir dir, TopicImage topic, MetadataImage image, PartitionLog log) {
+  LocalReplica host(LogDir dir, TopicImage topic, MetadataImage image, PartitionLog log) {
     TopicIdPartition id = log.id();
     log.updateConfig(configs.configOf(topic, image));
     ReplicaAlarms alarms = (kind, detail) -> {
@@ -307,7 +302,7 @@ final class HostedPartitions {
   }
 
   /** Adds the replicas to the directory's manifest file and puts them into service; false if that write fails. */
-  private boolean serve(LogDir dir, List<LocalReplica> replicas) {
+  boolean serve(LogDir dir, List<LocalReplica> replicas) {
     Set<TopicIdPartition> all = replicasIn(dir);
     replicas.forEach(replica -> all.add(replica.id()));
     if (!writeManifest(dir, all)) {
@@ -318,14 +313,14 @@ final class HostedPartitions {
     return true;
   }
 
-  private Set<TopicIdPartition> replicasIn(LogDir dir) {
+  Set<TopicIdPartition> replicasIn(LogDir dir) {
     Set<TopicIdPartition> all = new TreeSet<>();
     replicas().stream().filter(replica -> replica.dir() == dir).forEach(replica -> all.add(replica.id()));
     all.addAll(offline.in(dir));
     return all;
   }
 
-  private boolean writeManifest(LogDir dir, Collection<TopicIdPartition> replicas) {
+  boolean writeManifest(LogDir dir, Collection<TopicIdPartition> replicas) {
     try {
       dir.manifest().replaceManifest(replicas);
       return true;
@@ -342,147 +337,7 @@ final class HostedPartitions {
     replica.log().updateConfig(configs.configOf(topic, image));
   }
 
-  // ---- replicas that lost their log
-
-  /**
-   * Re-creates an offline replica with an empty log and a new incarnation (the random id of a replica's log). The old
-   * log is moved aside if its directory is still usable.
-   */
-  boolean rebuild(TopicIdPartition id, MetadataImage image) {
-    LogDir old = offline.dirOf(id);
-    return setAside(old, List.of(id)) && replaceWithNewLog(id, image.topic(id.topicId()).orElseThrow(), image);
-  }
-
-  /**
-   * Like {@link #rebuild}, with flushes that the replicas of a log directory share. Tries one new directory for each
-   * replica, so the caller must retry the replicas that stay offline individually.
-   */
-  void rebuildTogether(List<TopicIdPartition> ids, MetadataImage image) {
-    List<LogDir> candidates = dirs.stream().filter(dir -> acceptsLogs(dir) && !dir.isFull()).toList();
-    if (candidates.isEmpty()) {
-      return;
-    }
-    Map<Optional<LogDir>, List<TopicIdPartition>> byOldDirectory = new LinkedHashMap<>();
-    for (TopicIdPartition id : ids) {
-      byOldDirectory.computeIfAbsent(Optional.ofNullable(offline.dirOf(id)), _ -> new ArrayList<>()).add(id);
-    }
-    Map<LogDir, List<TopicIdPartition>> placements = new LinkedHashMap<>();
-    Comparator<LogDir> emptiest = emptiestFirst(candidates, placements);
-    byOldDirectory.forEach((old, lost) -> {
-      if (setAside(old.orElse(null), lost)) {
-        for (TopicIdPartition id : lost) {
-          placements.computeIfAbsent(Collections.min(candidates, emptiest), _ -> new ArrayList<>()).add(id);
-        }
-      }
-    });
-    placements.forEach((dir, placed) -> tasks.run(dir, placed, () -> {
-      if (dir.isOnline()) {
-        replaceWithNewLogs(dir, createTogether(dir, placed, image), image);
-      }
-    }));
-    updateManifests();
-  }
-
-  /** Closes offline replicas and moves their logs aside. Returns false if their directory is hung. */
-  private boolean setAside(@Nullable LogDir old, List<TopicIdPartition> ids) {
-    return inOldDirectory(old, ids, () -> {
-      ids.forEach(this::retire);
-      if (old != null && !runIfOnline(old, () -> {
-        recovered.keepUnusable(old, ids.stream().filter(offline::missedElection).toList());
-        old.store().setAside(ids); // ignores the kept logs
-      })) {
-        ids.forEach(id -> LOG.info("event=old_log_left partition={} directory={}", id, old));
-      }
-    });
-  }
-
-  /** Puts an offline replica back into service with the recoverable part of its log, which may be empty. */
-  boolean serveRemainingLog(TopicIdPartition id, MetadataImage image) {
-    LogDir old = offline.dirOf(id);
-    AtomicBoolean corrupt = new AtomicBoolean();
-    if (!inOldDirectory(old, List.of(id), () -> {
-      retire(id);
-      giveUp(id, old);
-      corrupt.set(old != null && old.isOnline() && old.store().isCorrupt(id));
-    })) {
-      return false;
-    }
-    TopicImage topic = image.topic(id.topicId()).orElseThrow();
-    if (old != null && corrupt.get()) {
-      return succeeds(old, id, () -> {
-        LocalReplica[] repaired = new LocalReplica[1];
-        boolean done = runIfOnline(old, () -> repaired[0] = host(old, topic, image, old.store().repair(id)));
-        return done && replace(old, List.of(repaired[0]));
-      });
-    }
-    return replaceWithNewLog(id, topic, image);
-  }
-
-  /** Runs an action on old logs as a task of their directory, or inline if that is unknown or offline. */
-  private boolean inOldDirectory(@Nullable LogDir old, List<TopicIdPartition> ids, Runnable action) {
-    if (old != null && old.isOnline()) {
-      return tasks.run(old, ids, action);
-    }
-    action.run();
-    return true;
-  }
-
-  /** Runs a task and returns whether it completed in time and returned true. */
-  private boolean succeeds(LogDir dir, TopicIdPartition id, BooleanSupplier task) {
-    AtomicBoolean result = new AtomicBoolean();
-    return tasks.run(dir, List.of(id), () -> result.set(task.getAsBoolean())) && result.get();
-  }
-
-  /** Creates the new log in the emptiest directory that accepts it. */
-  private boolean replaceWithNewLog(TopicIdPartition id, TopicImage topic, MetadataImage image) {
-    List<LogDir> candidates = dirs.stream().filter(this::acceptsLogs).toList();
-    for (LogDir dir : candidates.stream().sorted(emptiestFirst(candidates, Map.of())).toList()) {
-      if (!tasks.isInFlight(id) && succeeds(dir, id,
-          () -> replaceWithNewLogs(dir, createOne(dir, id, topic, image).stream().toList(), image))) {
-        updateManifests();
-        return true;
-      }
-    }
-    return false;
-  }
-
-  private boolean replaceWithNewLogs(LogDir dir, List<PartitionLog> logs, MetadataImage image) {
-    if (logs.isEmpty()) {
-      return false;
-    }
-    boolean replaced = false;
-    try {
-      replaced = replace(dir,
-          logs.stream().map(log -> host(dir, image.topic(log.id().topicId()).orElseThrow(), image, log)).toList());
-    } finally {
-      if (!replaced) { // for example on a full disk; the next attempt would fail because the logs exist
-        runIfOnline(dir, () -> dir.store().delete(logs.stream().map(PartitionLog::id).toList()));
-      }
-    }
-    return replaced;
-  }
-
-  /** Removes replicas that were re-created elsewhere from the manifest file of each old directory that is not hung. */
-  void updateManifests() {
-    for (LogDir dir : dirs) {
-      if (dir.isOnline() && outdatedManifests.contains(dir)) {
-        tasks.run(dir, List.of(), () -> {
-          outdatedManifests.remove(dir);
-          writeManifest(dir, replicasIn(dir));
-        });
-      }
-    }
-  }
-
-  /** Closes an offline replica's log before repair or replacement, in case the failure handler has not yet done so. */
-  private void giveUp(TopicIdPartition id, @Nullable LogDir dir) {
-    if (dir != null && dir.isOnline()) {
-      runIfOnline(dir,
-          () -> dir.store().log(id).ifPresent(log -> dir.store().markCorrupt(log, "its replica is offline")));
-    }
-  }
-
-  private void retire(TopicIdPartition id) {
+  void retire(TopicIdPartition id) {
     Partition failed = hosted.remove(id);
     if (failed != null) {
       failed.replica().close();
@@ -490,25 +345,10 @@ final class HostedPartitions {
     }
   }
 
-  private boolean replace(LogDir dir, List<LocalReplica> fresh) {
-    if (!serve(dir, fresh)) {
-      return false;
-    }
-    for (LocalReplica replica : fresh) {
-      LogDir old = offline.dirOf(replica.id());
-      offline.remove(replica.id());
-      if (old != null && old != dir && old.isOnline()) {
-        outdatedManifests.add(old);
-      }
-      LOG.info("event=replica_begun_anew partition={} topic={} directory={}", replica.id(), replica.topic(), dir);
-    }
-    return true;
-  }
-
   /**
    * Runs an action if the directory is online, and returns true on success. A log failure takes the directory offline.
    */
-  private boolean runIfOnline(LogDir dir, Runnable action) {
+  boolean runIfOnline(LogDir dir, Runnable action) {
     if (!dir.isOnline()) {
       return false;
     }

@@ -51,6 +51,7 @@ public final class MetadataApplier implements MetadataListener {
   private final List<LogDir> dirs;
   private final HostedPartitions partitions;
   private final OfflineReplicas offline;
+  private final ReplicaRebuilder rebuilder;
   private final MisplacedReplicas misplaced;
   private final Fetchers fetchers;
   private final TopicProblems problems;
@@ -75,6 +76,7 @@ public final class MetadataApplier implements MetadataListener {
     this.dirs = dirs;
     this.partitions = partitions;
     this.offline = offline;
+    this.rebuilder = new ReplicaRebuilder(dirs, partitions, offline, tasks, recovered);
     this.misplaced = misplaced;
     this.fetchers = fetchers;
     this.problems = problems;
@@ -140,7 +142,7 @@ public final class MetadataApplier implements MetadataListener {
     }
     partitions.replicas().forEach(LocalReplica::flushIfOld);
     tasks.collectCompleted();
-    partitions.updateManifests();
+    rebuilder.updateManifests();
     delete(List.copyOf(pendingDeletion));
     Set<TopicIdPartition> again = new TreeSet<>(pendingRetry);
     pendingRetry.clear();
@@ -181,7 +183,7 @@ public final class MetadataApplier implements MetadataListener {
     }
     lost.forEach(misplaced::forget);
     try {
-      partitions.rebuildTogether(lost, now);
+      rebuilder.rebuildTogether(lost, now);
     } catch (LogFailedException | ReplicaInvariantException e) {
       throw e;
     } catch (RuntimeException e) {
@@ -494,8 +496,8 @@ public final class MetadataApplier implements MetadataListener {
   private void applyOffline(TopicIdPartition id, PartitionView view, MetadataImage now) {
     misplaced.forget(id);
     boolean back = switch (offline.evaluate(id, view.state())) {
-      case REBUILD -> partitions.rebuild(id, now);
-      case LEAD_WITH_THE_REST -> partitions.serveRemainingLog(id, now);
+      case REBUILD -> rebuilder.rebuild(id, now);
+      case LEAD_WITH_THE_REST -> rebuilder.serveRemainingLog(id, now);
       case WAIT_FOR_REMOVAL -> false;
       case KEEP -> keep(id);
     };
