@@ -35,6 +35,8 @@ public final class DirectoryIo {
    * flush a full segment.
    */
   public static final long LONG_STALL_MS = 5_000;
+  /** The stall limit of a caller that never gives up. */
+  public static final long NO_STALL_LIMIT = Long.MAX_VALUE;
   /**
    * The maximum number of operations of one kind that virtual threads may run concurrently on this directory's threads.
    * Each kind has its own permits, so that consumers of a slow disk delay neither a write nor the single reads that
@@ -49,7 +51,8 @@ public final class DirectoryIo {
   private final ExecutorService threads;
   private final Semaphore readRequests = new Semaphore(MAX_HAND_OFFS);
   private final Semaphore singleReads = new Semaphore(MAX_HAND_OFFS);
-  private final Semaphore writes = new Semaphore(MAX_HAND_OFFS);
+  private final Semaphore writeRequests = new Semaphore(MAX_HAND_OFFS);
+  private final Semaphore singleWrites = new Semaphore(MAX_HAND_OFFS);
   private final Set<Running> running = ConcurrentHashMap.newKeySet();
 
   @FunctionalInterface
@@ -112,7 +115,7 @@ public final class DirectoryIo {
 
   private <T extends @Nullable Object> T execute(Operation<T> operation, boolean read) throws IOException {
     if (Thread.currentThread().isVirtual()) {
-      Semaphore permits = read ? singleReads : writes;
+      Semaphore permits = read ? singleReads : singleWrites;
       permits.acquireUninterruptibly();
       return handOff(permits, () -> execute(operation, read));
     }
@@ -139,19 +142,24 @@ public final class DirectoryIo {
    *     not run
    */
   public <T extends @Nullable Object> T request(Supplier<T> task) {
-    return runTask(readRequests, task);
+    return runTask(readRequests, LONG_STALL_MS, task);
   }
 
-  /** Like {@link #request}, for a request that writes. It never waits for a permit that a read holds. */
-  public <T extends @Nullable Object> T writeRequest(Supplier<T> task) {
-    return runTask(writes, task);
+  /**
+   * Like {@link #request}, for a request that writes. These requests have their own permits, so the task may wait for
+   * any lock under which this method is not called.
+   *
+   * @param stallMs how long a file operation must have been running to count as a stall
+   */
+  public <T extends @Nullable Object> T writeRequest(long stallMs, Supplier<T> task) {
+    return runTask(writeRequests, stallMs, task);
   }
 
-  private <T extends @Nullable Object> T runTask(Semaphore permits, Supplier<T> task) {
+  private <T extends @Nullable Object> T runTask(Semaphore permits, long stallMs, Supplier<T> task) {
     if (!Thread.currentThread().isVirtual()) {
       return task.get();
     }
-    acquirePermit(permits);
+    acquirePermit(permits, stallMs);
     try {
       return handOff(permits, task::get);
     } catch (IOException e) {
@@ -170,7 +178,7 @@ public final class DirectoryIo {
     if (!Thread.currentThread().isVirtual()) {
       return task.get();
     }
-    acquirePermit(readRequests);
+    acquirePermit(readRequests, LONG_STALL_MS);
     CountDownLatch ended = new CountDownLatch(1);
     CompletableFuture<Operation<T>> outcome = start(() -> outcomeOf(task::get));
     var _ = outcome.thenRun(() -> {
@@ -188,8 +196,8 @@ public final class DirectoryIo {
     }
   }
 
-  private void acquirePermit(Semaphore permits) {
-    if (!permits.tryAcquire() && !acquire(permits::tryAcquire, LONG_STALL_MS)) {
+  private void acquirePermit(Semaphore permits, long stallMs) {
+    if (!permits.tryAcquire() && !acquire(permits::tryAcquire, stallMs)) {
       throw stalled();
     }
   }
@@ -275,8 +283,8 @@ public final class DirectoryIo {
   private boolean acquire(TimedAcquire acquire, long stallMs) {
     boolean interrupted = false;
     try {
-      // The first wait is short: it only has to outlast a holder that does no I/O.
-      for (long waitMs = 1;; waitMs = CHECK_MS) {
+      // The first waits are short: they only have to outlast a holder that does no I/O.
+      for (long waitMs = 1;; waitMs = Math.min(CHECK_MS, 2 * waitMs)) {
         try {
           if (acquire.within(waitMs, TimeUnit.MILLISECONDS)) {
             return true;

@@ -5,6 +5,7 @@ import java.util.ArrayDeque;
 import java.util.List;
 import java.util.Queue;
 import java.util.concurrent.Executor;
+import java.util.concurrent.Executors;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -22,6 +23,8 @@ public final class EventLoop {
   public static final int MAX_BYTES = 64 * 1024;
   /** The most tasks that may wait for an iteration, and the most partitions that a task may process. */
   public static final int MAX_TASKS = 64;
+  /** The default {@link #workers}. Platform threads do not wait behind client requests for a carrier. */
+  public static final Executor WORKERS = Executors.newCachedThreadPool(NodeThreads.daemons("ottla-stream-worker"));
   /** Rejects every task. */
   public static final EventLoop NONE = new EventLoop(() -> 0, new Driver() {});
 
@@ -61,7 +64,7 @@ public final class EventLoop {
 
     /** Runs a task outside the loop. */
     default void handOff(Runnable task) {
-      NodeThreads.startVirtual("internal-stream", task);
+      WORKERS.execute(task);
     }
   }
 
@@ -138,7 +141,10 @@ public final class EventLoop {
     }
   }
 
-  /** Returns a thread-per-task executor for tasks that are too long for the loop or that the loop has rejected. */
+  /**
+   * Returns the executor for tasks that are too long for the loop or that the loop has rejected. Each task occupies a
+   * platform thread, so the number of tasks must not grow with the number of client requests.
+   */
   public Executor workers() {
     return driver::handOff;
   }

@@ -2,7 +2,6 @@ package io.ottla.common.stream;
 
 import io.ottla.common.process.EventLoop;
 import io.ottla.common.process.EventLoop.Phase;
-import io.ottla.common.process.NodeThreads;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.concurrent.atomic.AtomicInteger;
@@ -61,7 +60,7 @@ final class FrameWriter {
     }
   }
 
-  /** Writes the queued messages of all threads. After {@code maxWrites} writes, a new thread takes over. */
+  /** Writes the queued messages of all threads. After {@code maxWrites} writes, another thread takes over. */
   private void writeForAll(long maxWrites) {
     long left = maxWrites;
     int served;
@@ -70,7 +69,7 @@ final class FrameWriter {
       try {
         while (fill()) {
           if (left-- == 0) {
-            NodeThreads.startVirtual("internal-stream", () -> writeForAll(Long.MAX_VALUE));
+            EventLoop.WORKERS.execute(() -> writeForAll(Long.MAX_VALUE));
             return;
           }
           output.write(buffer);

@@ -20,7 +20,7 @@ import org.slf4j.LoggerFactory;
 
 /**
  * The server side of a peer's connection. The {@link StreamLoop} reads it. Short calls run in the {@link EventLoop},
- * and others on virtual threads. The thread that completes a call writes the response through Tomcat.
+ * and others on their own threads. The thread that completes a call writes the response through Tomcat.
  */
 public final class ServerConnection extends UpgradedSocket
     implements
@@ -143,7 +143,12 @@ public final class ServerConnection extends UpgradedSocket
     ServedCall call = servedCall(id, memory::close);
     Runnable serve = () -> route.serve(call, body, memory);
     EventLoop loop = server().loop().eventLoop();
-    if (route.waits() || body.length > EventLoop.MAX_BYTES || !loop.offer(serve)) {
+    if (!route.waits() && body.length <= EventLoop.MAX_BYTES && loop.offer(serve)) {
+      return;
+    }
+    if (!route.waits() && route.use() == MemoryUse.REPLICATION) {
+      loop.workers().execute(serve); // each fetcher sends one request at a time
+    } else {
       Thread.ofVirtual().name("internal-stream").start(serve);
     }
   }

@@ -260,7 +260,7 @@ public final class DirectPartition {
   private CompletableFuture<AppendOutcome> appendControl(long timeoutMs, IntFunction<AppendResult> write) {
     return partition.appendUnflushed(-1, timeoutMs, System.nanoTime(), () -> {
       LeaderReplica leader = replica.requireWritableLeader();
-      DelayedProduce produce = switch (io().writeRequest(() -> leader.append(-1, write))) {
+      DelayedProduce produce = switch (leader.append(-1, write)) {
         case AppendDecision.Rejected(ErrorCode code, String message) -> throw new OttlaException(code, message);
         case AppendDecision.Appended(long base, long end, int epoch) ->
             new DelayedProduce(context.purgatory(), new AppendOutcome.Ok(base, epoch, replica.logStart()), end, -1);

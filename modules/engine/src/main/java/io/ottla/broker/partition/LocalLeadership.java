@@ -6,6 +6,7 @@ import io.ottla.broker.log.PartitionLog;
 import io.ottla.broker.log.SliceGoneException;
 import io.ottla.broker.replica.AppendDecision;
 import io.ottla.broker.replica.LeaderReplica;
+import io.ottla.common.disk.DirectoryIo;
 import io.ottla.common.error.ErrorCode;
 import io.ottla.common.error.OttlaException;
 import io.ottla.common.record.Record;
@@ -77,7 +78,7 @@ final class LocalLeadership implements Leadership {
   public long append(ByteBuffer batch) {
     long nowMs = context.clock().forRecords();
     ByteBuffer stored = replica.log().config().inStoredForm(batch, nowMs);
-    long end = partition.appending(() -> {
+    long end = partition.appending(DirectoryIo.NO_STALL_LIMIT, () -> {
       LeaderReplica leader = replica.requireLeader();
       if (leader.leaderEpoch() != epoch) {
         throw leadershipEnded();

@@ -131,7 +131,7 @@ public final class Partition {
     }
     DelayedProduce produce = null;
     try {
-      produce = replica.lock().forClient(() -> appending(append));
+      produce = appending(DirectoryIo.LONG_STALL_MS, append);
     } finally {
       if (produce == null) {
         context.purgatory().release();
@@ -157,7 +157,7 @@ public final class Partition {
   DelayedProduce appendLocked(ByteBuffer sent, ByteBuffer batch, long nowMs, int acks,
       Function<LeaderReplica, AppendDecision> append) {
     LeaderReplica leader = replica.requireWritableLeader();
-    DelayedProduce produce = switch (io.writeRequest(() -> append.apply(leader))) {
+    DelayedProduce produce = switch (append.apply(leader)) {
       case AppendDecision.Rejected(ErrorCode code, String message) -> throw new OttlaException(code, message);
       case AppendDecision.Appended(long base, long end, int epoch) -> {
         context.observer().appended(replica.topic(), end - base, sent.remaining());
@@ -177,8 +177,8 @@ public final class Partition {
   }
 
   /** Runs an append under the replica's lock. Throws INDETERMINATE (outcome unknown) if the log or replica fails. */
-  <T> T appending(Supplier<T> append) {
-    return replica.lock().call(() -> {
+  <T> T appending(long stallMs, Supplier<T> append) {
+    return replica.lock().forWrite(stallMs, () -> {
       try {
         replica.waiters().beforeAppend();
         return append.get();

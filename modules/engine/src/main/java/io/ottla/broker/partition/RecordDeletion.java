@@ -3,6 +3,7 @@ package io.ottla.broker.partition;
 import io.ottla.broker.log.LogClosedException;
 import io.ottla.broker.log.LogFailedException;
 import io.ottla.broker.replica.LeaderReplica;
+import io.ottla.common.disk.DirectoryIo;
 import io.ottla.common.error.ErrorCode;
 import io.ottla.common.error.OttlaException;
 import io.ottla.common.metadata.remote.RemoteLog;
@@ -44,7 +45,7 @@ final class RecordDeletion {
     }
     Started started;
     try {
-      started = replica.lock().forClient(() -> start(highWatermark.getAsLong()));
+      started = replica.lock().forWrite(DirectoryIo.LONG_STALL_MS, () -> start(highWatermark.getAsLong()));
     } catch (RuntimeException e) {
       context.purgatory().release();
       throw e;
@@ -58,7 +59,7 @@ final class RecordDeletion {
     }
     if (started.uncommitted() != null) {
       context.startCommits().commit(replica.id(), started.leaderEpoch(), started.uncommitted())
-          .thenRun(() -> replica.lock().run(() -> afterCommit(started))).exceptionally(failure -> {
+          .thenRun(() -> afterCommit(started)).exceptionally(failure -> {
             deletion.fail(failure.getCause() instanceof OttlaException cause ? cause
                 : ErrorCode.INDETERMINATE.exception("The deletion has failed: " + failure.getCause()));
             stopWaiting(deletion);
@@ -92,11 +93,14 @@ final class RecordDeletion {
   }
 
   private void afterCommit(Started started) {
-    LeaderReplica leader = replica.leader();
-    if (leader != null && leader.leaderEpoch() == started.leaderEpoch()) {
-      raiseLocalStart(started.deletion().logStartOffset());
-      replica.settle();
-    }
+    replica.lock().forWrite(DirectoryIo.NO_STALL_LIMIT, () -> {
+      LeaderReplica leader = replica.leader();
+      if (leader != null && leader.leaderEpoch() == started.leaderEpoch()) {
+        raiseLocalStart(started.deletion().logStartOffset());
+        replica.settle();
+      }
+      return true;
+    });
   }
 
   private void raiseLocalStart(long start) {

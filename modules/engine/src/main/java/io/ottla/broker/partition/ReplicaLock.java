@@ -2,6 +2,7 @@ package io.ottla.broker.partition;
 
 import io.ottla.common.disk.DirectoryIo;
 import io.ottla.common.process.NodeThreads;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.Supplier;
@@ -10,9 +11,14 @@ import org.jspecify.annotations.Nullable;
 /**
  * The reentrant lock of a replica. Its holder can block in file I/O, so callers can give up while the log directory is
  * stalled. Delayed requests that become ready under the lock are completed after its release.
+ *
+ * <p>On a busy broker, a virtual thread can wait long for a carrier. Flushes, replication and metadata changes need this
+ * lock and must not inherit that wait (priority inversion), which {@link #forWrite} and {@link #lock} prevent.
  */
 public final class ReplicaLock {
   private final ReentrantLock lock = new ReentrantLock();
+  /** Lets one virtual thread at a time hand over a write, so that one replica cannot occupy all I/O threads. */
+  private final ReentrantLock handOff = new ReentrantLock();
   private final DirectoryIo io;
   private final Waiters waiters;
 
@@ -22,7 +28,7 @@ public final class ReplicaLock {
   }
 
   public void run(Runnable action) {
-    lock.lock();
+    lock();
     try {
       action.run();
     } finally {
@@ -31,7 +37,7 @@ public final class ReplicaLock {
   }
 
   <T extends @Nullable Object> T call(Supplier<T> action) {
-    lock.lock();
+    lock();
     try {
       return action.get();
     } finally {
@@ -64,6 +70,44 @@ public final class ReplicaLock {
   }
 
   /**
+   * Runs a request that writes files under the lock. For a virtual thread, an I/O thread takes the lock and runs the
+   * request. The caller still completes the delayed requests, which may need its other locks.
+   *
+   * @throws io.ottla.common.error.OttlaException if a stall of {@code stallMs} prevents the request from running
+   */
+  <T> T forWrite(long stallMs, Supplier<T> request) {
+    if (!Thread.currentThread().isVirtual() || lock.isHeldByCurrentThread()) {
+      lockOrReject(lock, stallMs);
+      try {
+        return request.get();
+      } finally {
+        unlock();
+      }
+    }
+    List<Runnable> completions = new ArrayList<>();
+    lockOrReject(handOff, stallMs);
+    try {
+      return io.writeRequest(stallMs, () -> {
+        lockOrReject(lock, stallMs);
+        try {
+          return request.get();
+        } finally {
+          completions.addAll(release());
+        }
+      });
+    } finally {
+      handOff.unlock();
+      completions.forEach(Runnable::run);
+    }
+  }
+
+  private void lockOrReject(ReentrantLock wanted, long stallMs) {
+    if (!io.lockUnlessStalled(wanted, stallMs)) {
+      throw io.stalled();
+    }
+  }
+
+  /**
    * Runs the action under the lock, or returns false if the log directory is stalled. Intended for threads that also
    * serve other log directories and must not block on this one.
    */
@@ -81,13 +125,22 @@ public final class ReplicaLock {
     }
   }
 
+  /** A release wakes only the first waiter, which may lack a carrier. A platform thread therefore retries on a timer. */
   void lock() {
-    lock.lock();
+    if (Thread.currentThread().isVirtual()) {
+      lock.lock();
+    } else {
+      lockOrReject(lock, DirectoryIo.NO_STALL_LIMIT);
+    }
   }
 
   void unlock() {
+    release().forEach(Runnable::run);
+  }
+
+  private List<Runnable> release() {
     List<Runnable> completions = lock.getHoldCount() == 1 ? waiters.takeCompletions() : List.of();
     lock.unlock();
-    completions.forEach(Runnable::run);
+    return completions;
   }
 }

@@ -44,16 +44,10 @@ final class DirectoryTasks {
 
   /** Runs the actions on other threads. Interrupting the caller does not interrupt them, which would close files. */
   static CompletableFuture<?> onThreads(LogDir dir, List<Runnable> actions) {
-    if (actions.size() == 1) {
-      // A platform thread needs no further hand-off for each file operation.
-      return dir.io().start(() -> {
-        actions.getFirst().run();
-        return true;
-      });
-    }
-    return CompletableFuture.allOf(actions.stream()
-        .map(action -> CompletableFuture.runAsync(action, Thread::startVirtualThread))
-        .toArray(CompletableFuture[]::new));
+    return dir.io().start(() -> {
+      dir.store().concurrently(actions, Runnable::run);
+      return true;
+    });
   }
 
   /** Stops waiting for hung directories from now on. Before this call, every task is accepted and awaited. */
