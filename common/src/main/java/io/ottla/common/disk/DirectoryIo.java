@@ -51,7 +51,8 @@ public final class DirectoryIo {
   private final ExecutorService threads;
   private final Semaphore readRequests = new Semaphore(MAX_HAND_OFFS);
   private final Semaphore singleReads = new Semaphore(MAX_HAND_OFFS);
-  private final Semaphore writeRequests = new Semaphore(MAX_HAND_OFFS);
+  /** Has more permits, because a request keeps its permit while it waits for a log that is being maintained. */
+  private final Semaphore writeRequests = new Semaphore(4 * MAX_HAND_OFFS);
   private final Semaphore singleWrites = new Semaphore(MAX_HAND_OFFS);
   private final Set<Running> running = ConcurrentHashMap.newKeySet();
 

@@ -5,7 +5,9 @@ import java.util.ArrayDeque;
 import java.util.List;
 import java.util.Queue;
 import java.util.concurrent.Executor;
-import java.util.concurrent.Executors;
+import java.util.concurrent.SynchronousQueue;
+import java.util.concurrent.ThreadPoolExecutor;
+import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -23,8 +25,13 @@ public final class EventLoop {
   public static final int MAX_BYTES = 64 * 1024;
   /** The most tasks that may wait for an iteration, and the most partitions that a task may process. */
   public static final int MAX_TASKS = 64;
-  /** The default {@link #workers}. Platform threads do not wait behind client requests for a carrier. */
-  public static final Executor WORKERS = Executors.newCachedThreadPool(NodeThreads.daemons("ottla-stream-worker"));
+  /**
+   * The default {@link #workers}. It prefers platform threads, which do not wait behind client requests for a carrier.
+   * A stall can hand over many tasks at once, so the pool is bounded and overflows to virtual threads.
+   */
+  public static final Executor WORKERS = new ThreadPoolExecutor(0,
+      Math.max(32, 4 * Runtime.getRuntime().availableProcessors()), 1, TimeUnit.MINUTES, new SynchronousQueue<>(),
+      NodeThreads.daemons("ottla-stream-worker"), (task, _) -> NodeThreads.startVirtual("internal-stream", task));
   /** Rejects every task. */
   public static final EventLoop NONE = new EventLoop(() -> 0, new Driver() {});
 
@@ -141,10 +148,7 @@ public final class EventLoop {
     }
   }
 
-  /**
-   * Returns the executor for tasks that are too long for the loop or that the loop has rejected. Each task occupies a
-   * platform thread, so the number of tasks must not grow with the number of client requests.
-   */
+  /** Returns a thread-per-task executor for tasks that are too long for the loop or that the loop has rejected. */
   public Executor workers() {
     return driver::handOff;
   }

@@ -147,7 +147,7 @@ public final class ServerConnection extends UpgradedSocket
       return;
     }
     if (!route.waits() && route.use() == MemoryUse.REPLICATION) {
-      loop.workers().execute(serve); // each fetcher sends one request at a time
+      loop.workers().execute(serve);
     } else {
       Thread.ofVirtual().name("internal-stream").start(serve);
     }

@@ -7,6 +7,7 @@ import io.ottla.broker.log.PartitionLog;
 import io.ottla.broker.log.SliceGoneException;
 import io.ottla.broker.replica.AppendDecision;
 import io.ottla.broker.replica.LeaderReplica;
+import io.ottla.common.disk.DirectoryIo;
 import io.ottla.common.error.ErrorCode;
 import io.ottla.common.error.OttlaException;
 import io.ottla.common.record.BatchFormat;
@@ -118,7 +119,7 @@ public final class CompactedLeader {
   }
 
   private <T> T leading(Function<LeaderReplica, T> action) {
-    return replica.lock().call(() -> onLog(() -> {
+    return replica.lock().forWrite(DirectoryIo.NO_STALL_LIMIT, () -> onLog(() -> {
       LeaderReplica leader = replica.currentLeader();
       if (leader == null || leader.leaderEpoch() != epoch) {
         throw ended();

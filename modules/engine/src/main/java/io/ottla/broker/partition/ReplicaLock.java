@@ -12,8 +12,8 @@ import org.jspecify.annotations.Nullable;
  * The reentrant lock of a replica. Its holder can block in file I/O, so callers can give up while the log directory is
  * stalled. Delayed requests that become ready under the lock are completed after its release.
  *
- * <p>On a busy broker, a virtual thread can wait long for a carrier. Flushes, replication and metadata changes need this
- * lock and must not inherit that wait (priority inversion), which {@link #forWrite} and {@link #lock} prevent.
+ * <p>On a busy broker, a virtual thread can wait long for a carrier. Flushes, replication and metadata changes need
+ * this lock and must not inherit that wait (priority inversion), which {@link #forWrite} and {@link #lock} prevent.
  */
 public final class ReplicaLock {
   private final ReentrantLock lock = new ReentrantLock();
@@ -125,7 +125,7 @@ public final class ReplicaLock {
     }
   }
 
-  /** A release wakes only the first waiter, which may lack a carrier. A platform thread therefore retries on a timer. */
+  /** A release wakes only the first waiter, which may lack a carrier. So a platform thread retries on a timer. */
   void lock() {
     if (Thread.currentThread().isVirtual()) {
       lock.lock();

@@ -28,7 +28,7 @@ final class DirectoryTasks {
   /** Runs actions concurrently with each other and with the caller. A simulation runs them inline. */
   @FunctionalInterface
   interface Starter {
-    /** Starts the actions and returns a future that completes when all of them have finished. */
+    /** Starts the actions and returns a future for their end. After a failure, the remaining ones may not run. */
     CompletableFuture<?> start(LogDir dir, List<Runnable> actions);
   }
 

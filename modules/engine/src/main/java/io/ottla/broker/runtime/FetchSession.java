@@ -214,7 +214,7 @@ final class FetchSession {
 
   /**
    * Reads the records and builds the response. A virtual thread must not read files, and the event loop reads only
-   * small amounts. Otherwise the reads of all partitions are handed off together to an I/O thread.
+   * small amounts. Both hand the reads of all partitions to one I/O thread, whereas a worker reads them itself.
    */
   private CompletableFuture<FetchReply> reply(FetchRequest request, List<PartitionResult> results,
       boolean sessionContinues,

@@ -113,7 +113,8 @@ final class ReplicaRebuilder {
     if (old != null && corrupt.get()) {
       return succeeds(old, id, () -> {
         LocalReplica[] repaired = new LocalReplica[1];
-        boolean done = partitions.runIfOnline(old, () -> repaired[0] = partitions.host(old, topic, image, old.store().repair(id)));
+        boolean done =
+            partitions.runIfOnline(old, () -> repaired[0] = partitions.host(old, topic, image, old.store().repair(id)));
         return done && replace(old, List.of(repaired[0]));
       });
     }
@@ -155,7 +156,8 @@ final class ReplicaRebuilder {
     boolean replaced = false;
     try {
       replaced = replace(dir,
-          logs.stream().map(log -> partitions.host(dir, image.topic(log.id().topicId()).orElseThrow(), image, log)).toList());
+          logs.stream().map(log -> partitions.host(dir, image.topic(log.id().topicId()).orElseThrow(), image, log))
+              .toList());
     } finally {
       if (!replaced) { // for example on a full disk; the next attempt would fail because the logs exist
         partitions.runIfOnline(dir, () -> dir.store().delete(logs.stream().map(PartitionLog::id).toList()));

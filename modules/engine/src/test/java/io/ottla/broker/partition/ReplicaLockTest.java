@@ -56,6 +56,12 @@ class ReplicaLockTest {
   }
 
   @Test
+  void theWorkersOfAnEventLoopNeedNoCarrier() {
+    occupyCarriers();
+    assertThat(CompletableFuture.supplyAsync(() -> true, EventLoop.NONE.workers())).succeedsWithin(HANG);
+  }
+
+  @Test
   void theHolderCanWrite() {
     assertThat(onVirtualThread(() -> lock.call(() -> lock.forWrite(DirectoryIo.LONG_STALL_MS, () -> 1))))
         .succeedsWithin(HANG).isEqualTo(1);
