@@ -20,6 +20,7 @@ import org.junit.jupiter.api.parallel.Isolated;
 class ReplicaLockTest {
   private static final Duration HANG = Duration.ofSeconds(30);
 
+  @SuppressWarnings("NullAway") // No request waits, so the waiters need no replica.
   private final ReplicaLock lock = new ReplicaLock(new DirectoryIo("test"), new Waiters(null));
   private volatile boolean carriersBusy = true;
 
