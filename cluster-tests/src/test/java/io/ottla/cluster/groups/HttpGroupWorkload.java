@@ -33,7 +33,8 @@ import java.util.function.BooleanSupplier;
  *
  * <p>On a saturated machine, a second broker can fall so far behind that it leaves the ISR. The coordinator then has
  * fewer than {@code min.insync.replicas} and must reject polls, so such polls are only counted. So are the polls that
- * have spent their time in a paused broker.
+ * have spent their time in a paused broker, or in a download from the bucket, for which the manual specifies a 503. The
+ * group must still make progress during each failover, and receive those records.
  */
 @Workload.Requires(settings = "group.consumer.session.timeout.ms=" + HttpGroupWorkload.SESSION_MS)
 final class HttpGroupWorkload implements Workload {
@@ -45,6 +46,9 @@ final class HttpGroupWorkload implements Workload {
   private static final int POLL_MS = 500;
   /** How long the watcher can take to see an ISR: its pause and its request timeout. */
   private static final Duration WATCH_DELAY = Duration.ofSeconds(6);
+  /** The messages of a download that is still running. A failed download has the same error code. */
+  private static final List<String> PENDING_DOWNLOAD =
+      List.of("is downloading the records from tiered storage", "the bucket has not delivered them in time");
 
   private final WorkloadContext context;
   private final ClientThreads threads;
@@ -53,6 +57,7 @@ final class HttpGroupWorkload implements Workload {
   private final Queue<String> unexpected = new ConcurrentLinkedQueue<>();
   private final Queue<FailedPoll> unavailable = new ConcurrentLinkedQueue<>();
   private final AtomicInteger paused = new AtomicInteger();
+  private final AtomicInteger downloading = new AtomicInteger();
   private final AtomicInteger names = new AtomicInteger();
   private final AtomicInteger values = new AtomicInteger();
   private final AtomicLong delivered = new AtomicLong();
@@ -125,6 +130,8 @@ final class HttpGroupWorkload implements Workload {
       unexpected.add(description);
     } else if (broker.wasPausedAfter(start)) {
       paused.incrementAndGet();
+    } else if (PENDING_DOWNLOAD.stream().anyMatch(error::contains)) {
+      downloading.incrementAndGet();
     } else {
       unavailable.add(new FailedPoll(start, end, description));
     }
@@ -172,7 +179,7 @@ final class HttpGroupWorkload implements Workload {
     assertThat(unexpected).as("failed polls").isEmpty();
     assertThat(unavailable).as("polls that failed with enough in-sync replicas")
         .noneMatch(poll -> singleReplicaAt.subSet(poll.start(), poll.end() + WATCH_DELAY.toNanos()).isEmpty());
-    return history + "; " + paused + " polls failed in a paused broker, and " + unavailable.size()
-        + " with one in-sync replica";
+    return history + "; " + paused + " polls failed in a paused broker, " + downloading + " during a download, and "
+        + unavailable.size() + " with one in-sync replica";
   }
 }
