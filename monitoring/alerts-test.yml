@@ -70,6 +70,18 @@ tests:
       - expr: count by (cluster) (ALERTS{alertname="BrokerFenced",alertstate="firing"})
         eval_time: 5m
         exp_samples: [{labels: '{cluster="ill"}', value: 1}]
+  - name: BrokerDegraded
+    interval: 1m
+    input_series:
+      - {series: 'ottla_broker_degraded{cluster="ill",instance="1"}', values: '1x60'}
+      - {series: 'ottla_broker_degraded{cluster="ill",instance="2"}', values: '0x60'}
+      - {series: 'ottla_log_dirs_hung{cluster="ill",instance="2"}', values: '1x60'}
+      - {series: 'ottla_broker_degraded{cluster="well",instance="1"}', values: '0x3 1x1 0x50'}
+      - {series: 'ottla_log_dirs_hung{cluster="well",instance="1"}', values: '0x60'}
+    promql_expr_test:
+      - expr: count by (cluster) (ALERTS{alertname="BrokerDegraded",alertstate="firing"})
+        eval_time: 5m
+        exp_samples: [{labels: '{cluster="ill"}', value: 2}]
   - name: BalancePaused
     interval: 1m
     input_series:

@@ -52,6 +52,13 @@ groups:
         annotations:
           summary: A broker is fenced because the controllers do not receive its heartbeats.
           remedy: Run `ottla status` to find the broker. If it is permanently lost, run `ottla brokers decommission`.
+      - alert: BrokerDegraded
+        expr: ottla_broker_degraded > 0 or ottla_log_dirs_hung > 0
+        for: 2m
+        labels: {severity: warn}
+        annotations:
+          summary: A broker is much slower than the others, or one of its disks hangs. Its partitions may have one copy fewer in sync.
+          remedy: Run `ottla status` to see the cause, and [repair the disk, the network or the machine](degraded-brokers.md#finding-the-cause).
       - alert: BalancePaused
         expr: max by (cluster) (ottla_controller_balance_paused) > 0
         for: 5m

@@ -8,6 +8,7 @@ public final class SimDisk {
   private final long maxForceUs;
   private long slowUntilUs;
   private long slowForceUs;
+  private long hungUntilUs;
 
   /** A disk whose forces take a time in this range. */
   public SimDisk(EventScheduler scheduler, SeededRandom random, long minForceUs, long maxForceUs) {
@@ -23,13 +24,22 @@ public final class SimDisk {
     slowForceUs = forceUs;
   }
 
+  /** No flush completes for the next {@code durationUs}. */
+  public void hang(long durationUs) {
+    hungUntilUs = scheduler.nowUs() + durationUs;
+  }
+
   /** Ends slowness. */
   public void recover() {
     slowUntilUs = 0;
+    hungUntilUs = 0;
   }
 
   /** How long the force that starts now takes. */
   public long forceUs() {
+    if (scheduler.nowUs() < hungUntilUs) {
+      return hungUntilUs - scheduler.nowUs();
+    }
     return scheduler.nowUs() < slowUntilUs ? random.between(maxForceUs, Math.max(maxForceUs, slowForceUs))
         : random.between(minForceUs, maxForceUs);
   }

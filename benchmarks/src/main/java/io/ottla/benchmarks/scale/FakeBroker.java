@@ -11,13 +11,16 @@ import io.ottla.common.wire.broker.HeartbeatResponse;
 import io.ottla.common.wire.broker.RegisterBrokerRequest;
 import io.ottla.common.wire.broker.RegisterBrokerResponse;
 import io.ottla.common.wire.broker.RestartClass;
+import io.ottla.common.wire.replica.BrokerIdentity;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.io.UncheckedIOException;
 import java.net.InetAddress;
 import java.net.ServerSocket;
 import java.net.Socket;
+import java.nio.charset.StandardCharsets;
 import java.time.Duration;
+import java.util.Arrays;
 import java.util.List;
 import java.util.Set;
 import java.util.UUID;
@@ -26,8 +29,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * A simulated broker that registers with the controllers and sends heartbeats, using a few virtual threads. It stores
- * no logs and responds to no requests. It still accepts connections, because a controller treats a refused connection
- * as a sign that the broker's process has exited.
+ * no logs and responds only to the verification of its address. It keeps other connections open, because a
+ * controller treats a refused connection as a sign that the broker's process has exited.
  */
 final class FakeBroker implements AutoCloseable {
   private static final long BEAT_MS = 300;
@@ -76,6 +79,11 @@ final class FakeBroker implements AutoCloseable {
   /** Discards all input until the peer closes the connection. */
   private void swallow(Socket connection) {
     try (connection) {
+      byte[] verification = ("POST " + BrokerIdentity.PATH).getBytes(StandardCharsets.US_ASCII);
+      if (Arrays.equals(connection.getInputStream().readNBytes(verification.length), verification)) {
+        connection.getOutputStream().write(
+            "HTTP/1.1 200 OK\r\nConnection: close\r\nContent-Length: 2\r\n\r\n{}".getBytes(StandardCharsets.US_ASCII));
+      }
       connection.getInputStream().transferTo(OutputStream.nullOutputStream());
     } catch (IOException e) {
       // A broken connection is treated like a closed one.
@@ -120,7 +128,7 @@ final class FakeBroker implements AutoCloseable {
     while (beating) {
       // Report the controller's last commit index as applied, to simulate a broker that never lags.
       HeartbeatRequest request = new HeartbeatRequest(clusterId, id, epoch, applied, false, false, List.of(),
-          List.of(), List.of(), null, null);
+          List.of(), List.of(), null);
       long sentAt = System.nanoTime();
       switch (controllers.post("/cluster/v1/brokers/heartbeat", request, HeartbeatResponse.class, BEAT_LIMIT)) {
         case Reply.Done<HeartbeatResponse> done -> {

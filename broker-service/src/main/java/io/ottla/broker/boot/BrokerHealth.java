@@ -5,8 +5,10 @@ import io.ottla.broker.lifecycle.BrokerStatus;
 import io.ottla.broker.lifecycle.HealthSource;
 import io.ottla.common.time.MonotonicClock;
 import java.lang.management.ManagementFactory;
+import java.util.List;
 import java.util.OptionalLong;
 import java.util.SortedMap;
+import java.util.TreeMap;
 import org.springframework.boot.actuate.health.Health;
 import org.springframework.boot.actuate.health.Status;
 
@@ -47,6 +49,8 @@ final class BrokerHealth {
       case STOPPING -> DRAINING;
       case FAILED -> Status.DOWN;
     }).withDetail("state", now.state().name());
+    source.degradedReason().ifPresent(reason -> health.withDetail("degraded", reason));
+    source.addressProblem().ifPresent(problem -> health.withDetail("addressProblem", problem));
     return faults ? health.withDetail("faults", "ENABLED").build() : health.build();
   }
 
@@ -81,10 +85,22 @@ final class BrokerHealth {
 
   Health logDirs() {
     BrokerStatus now = source.status();
+    List<String> hung = source.hungLogDirs();
     Health.Builder health = Health
-        .status(!now.anyLogDirOnline() ? Status.DOWN : now.allLogDirsOnline() ? Status.UP : DEGRADED);
+        .status(!now.anyLogDirOnline() ? Status.DOWN : now.allLogDirsOnline() && hung.isEmpty() ? Status.UP : DEGRADED);
     now.logDirs().forEach((path, online) -> health.withDetail(path, online ? "online" : "offline"));
+    hung.forEach(path -> health.withDetail(path, "hung"));
     return health.withDetail("logsRecovered", now.logsRecovered()).withDetail("logsFound", now.logsFound()).build();
+  }
+
+  /** Reports the controller's verdict and this broker's measurements. Neither affects readiness or liveness. */
+  Health latency() {
+    Health.Builder health = source.degradedReason()
+        .map(reason -> Health.status(DEGRADED).withDetail("reason", reason)).orElseGet(Health::up);
+    source.latency().ifPresent(now -> health.withDetail("flushMs", now.flushMs())
+        .withDetail("slowestLogDir", now.directory()).withDetail("pauseMs", now.pauseMs())
+        .withDetail("peerMs", new TreeMap<>(now.peerMs())));
+    return health.build();
   }
 
   /**

@@ -47,6 +47,11 @@ public class BrokerHealthWiring {
   }
 
   @Bean
+  HealthIndicator latencyHealthIndicator(BrokerHealth health) {
+    return health::latency;
+  }
+
+  @Bean
   HealthIndicator loopsHealthIndicator(BrokerHealth health) {
     return health::loops;
   }

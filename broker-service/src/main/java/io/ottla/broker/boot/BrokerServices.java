@@ -24,9 +24,11 @@ import io.ottla.broker.runtime.ReplicaManager;
 import io.ottla.broker.security.ForwardedAuthorizer;
 import io.ottla.common.config.NodeConfig;
 import io.ottla.common.metadata.MetadataDelta;
+import io.ottla.common.metadata.MetadataImage;
 import io.ottla.common.process.NodeThreads;
 import io.ottla.common.stream.StreamLoop;
 import io.ottla.common.stream.StreamServer;
+import io.ottla.common.wire.broker.LatencyReport;
 import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.CopyOnWriteArrayList;
@@ -52,6 +54,7 @@ final class BrokerServices {
   private volatile @Nullable BrokerClock brokerClock;
   private volatile @Nullable ReplicaManager replicas;
   private volatile @Nullable HeartbeatLoop heartbeats;
+  private volatile @Nullable LatencyProbes probes;
   private volatile @Nullable MetadataFollower follower;
 
   /** The coordinators of one feature. */
@@ -101,6 +104,9 @@ final class BrokerServices {
         () -> catalog.image().index(), manager.metadata()::isReconciled, manager::storageReport,
         () -> DiskReporter.report(manager, catalog.image()), onFailure);
     heartbeats = beat;
+    probes = new LatencyProbes(node, logDirs,
+        () -> manager.metadata().isReconciled() ? manager.metadata().image() : MetadataImage.EMPTY);
+    beat.reportLatency(this::latency);
     manager.onStorageChange(beat::sendNow);
     LogReporter reporter = new LogReporter(manager.metadata(), controllers::reportLogs, ports.bucket(),
         work -> NodeThreads.start("ottla-log-report", work));
@@ -136,6 +142,7 @@ final class BrokerServices {
   void connect() {
     Objects.requireNonNull(heartbeats).start();
     Objects.requireNonNull(follower).start();
+    Objects.requireNonNull(probes).start();
   }
 
   /** Stops the services that have started. The logs stay open. */
@@ -153,12 +160,23 @@ final class BrokerServices {
     if (manager != null) {
       manager.close();
     }
+    LatencyProbes probing = probes;
+    if (probing != null) {
+      probing.close();
+    }
   }
 
   /** Returns the replicas, or null before the broker has started. */
   @Nullable
   ReplicaManager replicas() {
     return replicas;
+  }
+
+  /** Returns the current latencies, or null if nothing is measured yet. */
+  @Nullable
+  LatencyReport latency() {
+    LatencyProbes probing = probes;
+    return probing == null ? null : probing.report();
   }
 
   /** Returns the heartbeat loop, or null before the broker has started. */

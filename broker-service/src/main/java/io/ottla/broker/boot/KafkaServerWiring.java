@@ -5,6 +5,7 @@ import io.ottla.broker.admission.ClientCapacity;
 import io.ottla.broker.kafka.KafkaServer;
 import io.ottla.broker.kafka.api.KafkaApi;
 import io.ottla.broker.kafka.sasl.SaslMechanisms;
+import io.ottla.broker.lifecycle.HealthSource;
 import io.ottla.broker.runtime.BrokerView;
 import io.ottla.broker.security.Admission;
 import io.ottla.broker.security.Authenticator;
@@ -34,9 +35,11 @@ class KafkaServerWiring {
 
   @Bean
   KafkaLifecycle kafkaLifecycle(NodeConfig config, ObjectProvider<KafkaApi.Family> families,
-      KafkaServer.Security security, KafkaServer.Resources resources, BrokerView view) {
-    return new KafkaLifecycle(
-        new KafkaServer(config, families.stream().toList(), security, resources, () -> hasStarted(view)));
+      KafkaServer.Security security, KafkaServer.Resources resources, BrokerView view, HealthSource health) {
+    KafkaServer server =
+        new KafkaServer(config, families.stream().toList(), security, resources, () -> hasStarted(view));
+    server.disconnectWhen(() -> view.image().isAvoided(view.brokerId()) && !health.hungLogDirs().isEmpty());
+    return new KafkaLifecycle(server);
   }
 
   /** Until the metadata includes the broker's own registration, it may lack topics, users and ACLs that exist. */

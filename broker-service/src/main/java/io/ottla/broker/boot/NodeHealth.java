@@ -11,7 +11,11 @@ import io.ottla.broker.lifecycle.HealthSource;
 import io.ottla.broker.lifecycle.HeartbeatLoop;
 import io.ottla.broker.lifecycle.ProducerCounts;
 import io.ottla.broker.runtime.ReplicaManager;
+import io.ottla.common.metadata.Degradation;
 import io.ottla.common.time.MonotonicClock;
+import io.ottla.common.wire.broker.LatencyReport;
+import java.util.List;
+import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.SortedMap;
 import java.util.TreeMap;
@@ -113,5 +117,28 @@ final class NodeHealth implements HealthSource {
   public OptionalLong heartbeatAgeMs() {
     HeartbeatLoop beat = services.heartbeats();
     return beat == null ? OptionalLong.empty() : OptionalLong.of(clock.millis() - beat.lastBeatMs());
+  }
+
+  @Override
+  public List<String> hungLogDirs() {
+    ReplicaManager manager = services.replicas();
+    return manager == null ? List.of() : manager.hungDirectories();
+  }
+
+  @Override
+  public Optional<String> degradedReason() {
+    return Degradation.of(catalog.image())
+        .filter(verdict -> verdict.brokerId() == session.brokerId() && verdict.brokerEpoch() == session.brokerEpoch())
+        .map(Degradation::reason);
+  }
+
+  @Override
+  public Optional<LatencyReport> latency() {
+    return Optional.ofNullable(services.latency());
+  }
+
+  @Override
+  public Optional<String> addressProblem() {
+    return Optional.ofNullable(services.heartbeats()).map(HeartbeatLoop::addressProblem);
   }
 }

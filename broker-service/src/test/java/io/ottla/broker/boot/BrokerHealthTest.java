@@ -6,6 +6,8 @@ import io.ottla.broker.lifecycle.BrokerState;
 import io.ottla.broker.lifecycle.BrokerStatus;
 import io.ottla.broker.lifecycle.HealthSource;
 import io.ottla.broker.lifecycle.ProducerCounts;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.OptionalLong;
 import java.util.TreeMap;
 import java.util.concurrent.atomic.AtomicLong;
@@ -16,7 +18,13 @@ import org.junit.jupiter.api.Test;
 class BrokerHealthTest {
   private final AtomicReference<BrokerStatus> status = new AtomicReference<>(status(BrokerState.FENCED, 0));
   private final AtomicLong nowMs = new AtomicLong(5_000);
+  private final List<String> hung = new ArrayList<>();
   private final HealthSource source = new HealthSource() {
+    @Override
+    public List<String> hungLogDirs() {
+      return hung;
+    }
+
     @Override
     public BrokerStatus status() {
       return status.get();
@@ -84,5 +92,16 @@ class BrokerHealthTest {
     assertThat(health.readiness().getDetails()).doesNotContainKey("faults");
     assertThat(new BrokerHealth(source, nowMs::get, true).readiness().getDetails()).containsEntry("faults",
         "ENABLED");
+  }
+
+  @Test
+  void aHungDirectoryIsReportedWithoutAVerdictAndFailsNoProbe() {
+    status.set(status(BrokerState.RUNNING, 0));
+    hung.add("/data");
+
+    assertThat(health.logDirs().getStatus()).isEqualTo(BrokerHealth.DEGRADED);
+    assertThat(health.logDirs().getDetails()).containsEntry("/data", "hung");
+    assertThat(health.readiness().getStatus().getCode()).isEqualTo("UP");
+    assertThat(health.loops().getStatus().getCode()).isEqualTo("UP");
   }
 }

@@ -63,6 +63,7 @@ public final class BrokersCommand extends CommandGroup {
             broker.path("replicas").asInt());
       }
       table.printTo(console());
+      brokers.forEach(broker -> Maintenance.degradation(broker).ifPresent(console()::printErr));
       if (console().terminals().out())
         printKafkaListeners(client.read("/ottla/v1/brokers", ClusterClient.JSON));
       return ExitCode.OK;
@@ -152,6 +153,7 @@ public final class BrokersCommand extends CommandGroup {
     private void print(boolean safe, Optional<JsonNode> broker, @Nullable Quorum quorum) {
       Console console = console();
       console.print("node " + node + (safe ? " can be restarted" : " must not be restarted now"));
+      broker.map(found -> found.path("degraded").textValue()).ifPresent(console::printErr);
       if (quorum != null && quorum.others() < quorum.needed()) {
         console.print("the quorum would stop: " + quorum.others() + " of " + quorum.voters()
             + " voters would be left, and it needs " + quorum.needed());

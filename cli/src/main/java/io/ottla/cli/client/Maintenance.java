@@ -147,6 +147,12 @@ public final class Maintenance {
     return client.get(client.cluster() + "/brokers/-/status").path("data");
   }
 
+  /** Returns the sentence for an entry of {@link #brokers} if that broker is degraded. */
+  public static Optional<String> degradation(JsonNode broker) {
+    return Optional.ofNullable(broker.path("degraded_reason").textValue())
+        .map(reason -> "broker " + broker.path("broker_id").asInt() + " is degraded: " + reason);
+  }
+
   /** Returns the impact of restarting a broker now, or empty if the broker does not exist. */
   public Optional<JsonNode> restartCheck(int broker) {
     Reply reply = client.read(brokerPath(broker) + "/restart-check", ClusterClient.JSON);

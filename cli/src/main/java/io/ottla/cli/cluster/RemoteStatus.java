@@ -32,6 +32,7 @@ final class RemoteStatus {
   private record Node(int id, String role, @Nullable String address, String state, boolean inService) {}
 
   private final List<Node> nodes = new ArrayList<>();
+  private final List<String> warnings = new ArrayList<>();
   private int replicas;
   private int inSync;
 
@@ -93,6 +94,7 @@ final class RemoteStatus {
     nodes.add(new Node(broker.path("broker_id").asInt(), "broker",
         broker.path("host").asText("?") + ":" + broker.path("port").asText("?"),
         state, state.equals("active")));
+    Maintenance.degradation(broker).ifPresent(warnings::add);
     replicas += broker.path("replicas").asInt();
     inSync += broker.path("in_sync").asInt();
   }
@@ -113,6 +115,7 @@ final class RemoteStatus {
         row.putArray("roles").add(node.role());
         row.put("state", node.state()).put("address", node.address());
       }
+      warnings.forEach(warning -> status.withArray("warnings").add(warning));
       console.print(Json.pretty(status.put("replicas", replicas).put("inSync", inSync)));
       return;
     }
@@ -122,5 +125,6 @@ final class RemoteStatus {
     table.printTo(console);
     console.print("");
     console.print(inSync + " of " + replicas + " replicas are in sync");
+    warnings.forEach(console::printErr);
   }
 }

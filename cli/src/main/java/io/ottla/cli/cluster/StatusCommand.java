@@ -61,7 +61,8 @@ public final class StatusCommand extends ClientCommand {
     console.print("data in " + cluster.directory().root());
     Table table = new Table("ID", "ROLES", "STATE", "PID", "CLIENT", "INTERNAL", "MANAGEMENT");
     Map<String, List<Integer>> notes = new LinkedHashMap<>();
-    for (NodeStatus seen : cluster.probeNodes()) {
+    List<NodeStatus> statuses = cluster.probeNodes();
+    for (NodeStatus seen : statuses) {
       NodeSpec node = seen.node();
       RunningSettings settings = new RunningSettings(cluster, node);
       List<String> lines = new ArrayList<>();
@@ -76,6 +77,7 @@ public final class StatusCommand extends ClientCommand {
     }
     table.printTo(console);
     // Print these lines to standard error, because scripts parse every line of standard output as a node.
+    statuses.forEach(seen -> seen.warnings().forEach(console::printErr));
     new KafkaSummary(cluster).addresses().ifPresent(console::printErr);
     notes.forEach((line, nodes) -> console
         .printErr(line + " (nodes " + nodes.stream().map(String::valueOf).collect(Collectors.joining(", ")) + ")"));

@@ -1,11 +1,16 @@
 package io.ottla.cli.local;
 
+import com.fasterxml.jackson.databind.JsonNode;
 import io.ottla.cli.client.HttpTransport;
 import io.ottla.cli.client.HttpTransport.Call;
 import io.ottla.cli.client.HttpTransport.Result;
+import io.ottla.cli.terminal.Json;
+import java.io.IOException;
 import java.net.URI;
 import java.time.Duration;
+import java.util.List;
 import java.util.Optional;
+import java.util.stream.Stream;
 
 /** Determines a node's state from its process and its readiness endpoint. */
 public final class NodeProbe {
@@ -16,17 +21,37 @@ public final class NodeProbe {
     this.timeout = timeout;
   }
 
-  public record NodeStatus(NodeSpec node, NodeState state, Optional<ProcessHandle> process) {}
+  /** @param warnings the problems that the node reports with its readiness */
+  public record NodeStatus(NodeSpec node, NodeState state, Optional<ProcessHandle> process, List<String> warnings) {}
 
   public NodeStatus inspect(NodeProcess process) throws InterruptedException {
     Optional<ProcessHandle> handle = process.running();
-    NodeState state = handle.isEmpty() ? NodeState.STOPPED : probe(process.node());
-    return new NodeStatus(process.node(), state, handle);
-  }
-
-  private NodeState probe(NodeSpec node) throws InterruptedException {
+    NodeSpec node = process.node();
+    if (handle.isEmpty()) {
+      return new NodeStatus(node, NodeState.STOPPED, handle, List.of());
+    }
     Result result = transport.exchange(URI.create(node.managementUrl()),
         Call.get("/actuator/health/readiness", "application/json"), timeout);
+    return new NodeStatus(node, state(result), handle, warnings(node, result));
+  }
+
+  private static List<String> warnings(NodeSpec node, Result result) {
+    if (!(result instanceof Result.Responded(var reply))) {
+      return List.of();
+    }
+    JsonNode details;
+    try {
+      details = Json.parse(reply.body()).at("/components/broker/details");
+    } catch (IOException notJson) {
+      return List.of();
+    }
+    return Stream.concat(
+        Stream.ofNullable(details.path("degraded").textValue())
+            .map(reason -> "broker " + node.id() + " is degraded: " + reason),
+        Stream.ofNullable(details.path("addressProblem").textValue())).toList();
+  }
+
+  private static NodeState state(Result result) {
     return switch (result) {
       case Result.Responded responded -> responded.reply().ok() ? NodeState.READY : NodeState.NOT_READY;
       case Result.NotSent notSent -> NodeState.STARTING;

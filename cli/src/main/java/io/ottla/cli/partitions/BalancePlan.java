@@ -14,7 +14,8 @@ import java.util.Set;
 record BalancePlan(JsonNode json) {
   private static final Set<String> PAUSING = Set.of("TOO_MANY_FENCED", "QUORUM_RECOVERY");
   /** With these obstacles, the plan lacks the moves that balance load. */
-  private static final Set<String> DEFERRING = Set.of("BROKER_RESTARTING", "DECOMMISSIONING", "SIZES_UNKNOWN");
+  private static final Set<String> DEFERRING =
+      Set.of("BROKER_RESTARTING", "BROKER_DEGRADED", "DECOMMISSIONING", "SIZES_UNKNOWN");
   /** The reasons of the moves that the controller starts in the mode {@code repair}. */
   private static final Set<String> REPAIRS = Set.of("LOST_BROKER", "REPLICATION_FACTOR", "RACK");
 

@@ -95,6 +95,10 @@ public final class SteppedSession {
     return session;
   }
 
+  public void reportLatency(LatencyMonitor monitor) {
+    heartbeats.reportLatency(monitor::report);
+  }
+
   /** The registration to ask for. */
   public RegisterBrokerRequest registration() {
     return registrar.request(directories, clusterId, restartClass);

@@ -5,6 +5,7 @@ import io.ottla.broker.catalog.MetadataSource.MetadataSnapshot;
 import io.ottla.broker.catalog.SteppedCatalog;
 import io.ottla.broker.lifecycle.BrokerClock;
 import io.ottla.broker.lifecycle.DirectoryState;
+import io.ottla.broker.lifecycle.LatencyMonitor;
 import io.ottla.broker.lifecycle.Registrar;
 import io.ottla.broker.lifecycle.Registrar.StartedDirectory;
 import io.ottla.broker.lifecycle.SteppedSession;
@@ -23,6 +24,7 @@ import io.ottla.common.config.NodeSettings;
 import io.ottla.common.error.ErrorCode;
 import io.ottla.common.error.OttlaException;
 import io.ottla.common.id.TopicIdPartition;
+import io.ottla.common.metadata.BrokerRegistration;
 import io.ottla.common.metadata.MetadataImage;
 import io.ottla.common.record.AppendLimits;
 import io.ottla.common.wire.broker.AlterPartitionsResponse;
@@ -268,6 +270,29 @@ final class SimBroker extends SimProcess {
     every(() -> ISR_MS, () -> checkIsr(now));
     every(() -> random.between(300, 1_500), () -> turns(now).checkpoint());
     every(() -> random.between(200, 1_500), () -> cluster.production().retain(turns(now)));
+    if (cluster.degrades()) {
+      LatencyMonitor monitor = new LatencyMonitor(id, clock(), Map.of("disk", this::probeDisk), this::probePeer);
+      now.session.reportLatency(monitor);
+      every(() -> LatencyMonitor.TICK_MS, () -> monitor.tick(image()));
+    }
+  }
+
+  private CompletableFuture<?> probeDisk() {
+    CompletableFuture<Boolean> done = new CompletableFuture<>();
+    later(speed.forceUs(), () -> act(() -> done.complete(true)));
+    return done;
+  }
+
+  private CompletableFuture<?> probePeer(BrokerRegistration peer) {
+    CompletableFuture<Boolean> done = new CompletableFuture<>();
+    cluster.calls().<Boolean>call(this, cluster.broker(peer.brokerId()), ANSWER_MS, to -> to.accept(true), response -> {
+      if (response == null) {
+        done.completeExceptionally(Requests.error(ErrorCode.REQUEST_TIMED_OUT));
+      } else {
+        done.complete(true);
+      }
+    });
+    return done;
   }
 
   private static SteppedBroker turns(Life now) {

@@ -47,6 +47,7 @@ final class SimCluster {
   private final Administrator administrator;
   private final @Nullable Scaling scaling;
   private boolean healed;
+  private @Nullable Degrading degrading;
   private @Nullable InvariantViolation finding;
 
   SimCluster(long seed, Production production, boolean verbose) {
@@ -68,6 +69,9 @@ final class SimCluster {
     this.truth = new MetadataTruth(delta -> {
       note(-1, delta.image().index() + " " + truth().records(delta.image().index()));
       checker.committed(delta);
+      if (degrading != null) {
+        degrading.committed(delta);
+      }
       if (scaling != null) {
         scaling.committed(delta);
       }
@@ -77,6 +81,16 @@ final class SimCluster {
         all.split("clients"));
     this.faults = new ClusterFaults(this, all.split("faults"));
     this.administrator = new Administrator(this, all.split("administrator"));
+  }
+
+  /** Adds degraded brokers to the faults. Must be called before {@link #run}. */
+  Degrading degrade() {
+    degrading = new Degrading(this, random.split("degrading"));
+    return degrading;
+  }
+
+  boolean degrades() {
+    return degrading != null;
   }
 
   private void addNodes(SeededRandom all) {
@@ -118,8 +132,14 @@ final class SimCluster {
       administrator.begin();
       scheduler.runUntil(WARM_UP_MS * MS);
       faults.begin();
+      if (degrading != null) {
+        degrading.next();
+      }
       scheduler.runUntil((WARM_UP_MS + plan.faultMs()) * MS);
       heal();
+      if (degrading != null) {
+        degrading.awaitRecovery();
+      }
       if (scaling != null) {
         scaling.destroyBrokerAndAwaitBalance();
       }
@@ -147,7 +167,8 @@ final class SimCluster {
   private String describe(RuntimeException broken) {
     return "seed " + seed + " breaks " + broken + "\n  after event " + scheduler.executed() + " at "
         + scheduler.nowUs() / MS + " ms\n  " + plan + "\n" + transcript.newest()
-        + "replay: mvn -q -pl cluster-tests -am test -Dtest=" + (scaling == null ? "Cluster" : "Balance")
+        + "replay: mvn -q -pl cluster-tests -am test -Dtest="
+        + (degrades() ? "Degradation" : scaling == null ? "Cluster" : "Balance")
         + "SimulationTest "
         + "-Dsurefire.failIfNoSpecifiedTests=false -Dottla.sim.seed="
         + seed;
@@ -227,7 +248,8 @@ final class SimCluster {
     }
     return new ControlSettings(CLUSTER, configs, SESSION_MS,
         SESSION_MS / 5,
-        SESSION_MS / 6, plan.balanceMs(), 0, 500, scaling == null ? 60_000 : Scaling.STABLE_MS, null);
+        SESSION_MS / 6, plan.balanceMs(), 0, 500, scaling == null ? 60_000 : Scaling.STABLE_MS, Degrading.AFTER_MS,
+        null);
   }
 
   /** A controller that takes itself for the active one, or that one if there is none. */

@@ -5,15 +5,19 @@ import io.ottla.common.error.OttlaException;
 import io.ottla.common.process.NodeThreads;
 import io.ottla.common.time.MonotonicClock;
 import java.io.IOException;
+import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.ExecutionException;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
 import java.util.concurrent.locks.Lock;
+import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -206,6 +210,33 @@ public final class DirectoryIo {
   /** Starts a task on a platform thread, bypassing {@link #MAX_HAND_OFFS}. The caller must limit such tasks. */
   public <T> CompletableFuture<T> start(Supplier<T> task) {
     return CompletableFuture.supplyAsync(task, threads);
+  }
+
+  /** Waits uninterruptibly for a task of {@link #start}, and returns empty if the caller becomes obsolete first. */
+  public static <T> Optional<T> joinUnless(BooleanSupplier obsolete, CompletableFuture<T> task) {
+    boolean interrupted = false;
+    try {
+      while (true) {
+        try {
+          return Optional.of(task.get(SHORT_STALL_MS, TimeUnit.MILLISECONDS));
+        } catch (InterruptedException e) {
+          interrupted = true;
+        } catch (TimeoutException e) {
+          if (obsolete.getAsBoolean()) {
+            return Optional.empty();
+          }
+        }
+      }
+    } catch (ExecutionException e) {
+      if (e.getCause() instanceof Error error) {
+        throw error;
+      }
+      throw e.getCause() instanceof RuntimeException failure ? failure : new IllegalStateException(e);
+    } finally {
+      if (interrupted) {
+        Thread.currentThread().interrupt();
+      }
+    }
   }
 
   /** Runs the operation on a platform thread, waits uninterruptibly like a system call, and releases the permit. */

@@ -3,9 +3,12 @@ package io.ottla.common.http;
 import io.ottla.common.fault.NodeFaults;
 import io.ottla.common.metadata.Endpoint;
 import io.ottla.common.wire.replica.AppliedResponse;
+import io.ottla.common.wire.replica.BrokerIdentity;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import reactor.netty.resources.LoopResources;
@@ -16,6 +19,7 @@ import reactor.netty.resources.LoopResources;
  */
 public final class HttpAppliedCalls implements AutoCloseable {
   private static final int CONNECTIONS_PER_PEER = 16;
+  private static final Duration IDENTITY_TIMEOUT = Duration.ofSeconds(10);
 
   private final LoopResources loops = PeerClient.loops("applied", 1);
   private final Map<Endpoint, PeerClient> clients = new ConcurrentHashMap<>();
@@ -29,11 +33,23 @@ public final class HttpAppliedCalls implements AutoCloseable {
 
   /** Completes with whether the broker applies the entry within {@code maxWaitMs}. Never completes exceptionally. */
   public CompletableFuture<Boolean> haveApplied(Endpoint at, long index, long maxWaitMs) {
-    return clients
-        .computeIfAbsent(at, to -> new PeerClient("applied", to.host(), to.port(), CONNECTIONS_PER_PEER, loops, faults,
-            credentials))
+    return client(at)
         .get(AppliedResponse.PATH + "?index=" + index + "&maxWaitMs=" + maxWaitMs, Duration.ofMillis(2 * maxWaitMs))
         .handle((response, failure) -> response != null && hasApplied(response, index));
+  }
+
+  /** Completes with the reason why a broker's process has not responded at an address, or empty if it has. */
+  public CompletableFuture<Optional<String>> verifyAddress(Endpoint at, BrokerIdentity expected) {
+    return client(at).postJson(BrokerIdentity.PATH, expected, IDENTITY_TIMEOUT)
+        .thenApply(response -> response.ok() ? Optional.<String>empty() : Optional.of(response.error().message()))
+        .exceptionally(
+            failure -> Optional
+                .of(String.valueOf(Objects.requireNonNullElse(failure.getCause(), failure).getMessage())));
+  }
+
+  private PeerClient client(Endpoint at) {
+    return clients.computeIfAbsent(at,
+        to -> new PeerClient("applied", to.host(), to.port(), CONNECTIONS_PER_PEER, loops, faults, credentials));
   }
 
   private static boolean hasApplied(PeerResponse response, long index) {

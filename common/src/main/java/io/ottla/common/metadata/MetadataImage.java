@@ -8,6 +8,7 @@ import io.ottla.common.metadata.settings.BrokerConfigs;
 import io.ottla.common.metadata.settings.ClusterConfigs;
 import io.ottla.common.metadata.settings.ConfigKey;
 import io.ottla.common.metadata.settings.ConfigValue;
+import io.ottla.common.metadata.settings.DegradationConfigs;
 import io.ottla.common.metadata.settings.GroupConfigs;
 import io.ottla.common.metadata.settings.RemoteConfigs;
 import io.ottla.common.metadata.settings.TopicConfigs;
@@ -51,6 +52,7 @@ public final class MetadataImage {
   private final RegistryImage registry;
   private final RemoteImage remote;
   private final Map<InternalTopic, UUID> internalTopicIds = new EnumMap<>(InternalTopic.class);
+  private final int avoidedBroker;
   private volatile @Nullable QueuesByTopic queuesByTopic;
 
   MetadataImage(long index, long term, TreePMap<Integer, BrokerRegistration> brokers,
@@ -72,6 +74,9 @@ public final class MetadataImage {
     for (InternalTopic internal : InternalTopic.values()) {
       clusterConfig(internal.idSetting()).ifPresent(id -> internalTopicIds.put(internal, UUID.fromString(id)));
     }
+    this.avoidedBroker = Degradation.of(this)
+        .filter(_ -> Boolean.parseBoolean(clusterSetting(DegradationConfigs.ENABLE))).map(Degradation::brokerId)
+        .orElse(Integer.MIN_VALUE);
   }
 
   /** Returns the index of the last entry applied to this image, or 0 if there is none. */
@@ -97,6 +102,11 @@ public final class MetadataImage {
   public boolean isActive(int brokerId) {
     BrokerRegistration broker = brokers.get(brokerId);
     return broker != null && broker.active();
+  }
+
+  /** Returns whether a broker has a {@link Degradation}, and the cluster is set to route around it. */
+  public boolean isAvoided(int brokerId) {
+    return brokerId == avoidedBroker;
   }
 
   /** Returns whether a broker is being decommissioned, so it gets no new replicas and its replicas are reassigned. */

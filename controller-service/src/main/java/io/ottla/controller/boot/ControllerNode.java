@@ -16,6 +16,7 @@ import io.ottla.common.process.ProcessWatcher;
 import io.ottla.common.random.SecureRandomSource;
 import io.ottla.common.security.access.AclEnforcer;
 import io.ottla.common.time.MonotonicClock;
+import io.ottla.common.wire.replica.BrokerIdentity;
 import io.ottla.controller.formation.Formation;
 import io.ottla.controller.formation.PeerIdentity;
 import io.ottla.controller.http.inbound.ControllerHost;
@@ -33,6 +34,7 @@ import io.ottla.controller.runtime.Controller;
 import io.ottla.controller.runtime.ControllerStatus;
 import io.ottla.controller.runtime.FatalHandler;
 import io.ottla.controller.runtime.FormationRunner;
+import io.ottla.controller.runtime.InboundWatch;
 import io.ottla.controller.runtime.LeaderWatch;
 import io.ottla.controller.runtime.LoopBeat;
 import io.ottla.controller.runtime.NodeState;
@@ -200,9 +202,16 @@ public final class ControllerNode implements ControllerHost, AutoCloseable {
     });
     BrokerWatch brokers =
         new BrokerWatch(config.nodeId(), ControllerSettings.quietMs(config.broker()), watchers, created::brokerGone);
+    InboundWatch inbound = new InboundWatch(config.nodeId(), settings.control());
     created.onStatus(status -> {
       leaders.follow(status);
       brokers.follow(status);
+      if (inbound.shouldResign(status.active(), status.image(), created.remoteHeartbeatMs(), clock.millis())
+          && status.quorum().voters().voters().size() > 1) {
+        LOG.warn("event=controller_unreachable reason=\"no heartbeat arrives from other nodes\" "
+            + "effect=\"the leadership is transferred\"");
+        created.transferLeadership(null);
+      }
     });
     synchronized (this) {
       watchClosers = List.of(leaders::close, brokers::close);
@@ -317,6 +326,11 @@ public final class ControllerNode implements ControllerHost, AutoCloseable {
         InetSocketAddress.createUnresolved(peer.host(), peer.port()));
     return peers.identity(new QuorumMember(id, address.getHostString(), address.getPort()))
         .filter(identity -> identity.nodeId() == id);
+  }
+
+  @Override
+  public CompletableFuture<Optional<String>> verifyAddress(Endpoint address, BrokerIdentity expected) {
+    return appliedCalls.verifyAddress(address, expected);
   }
 
   @Override

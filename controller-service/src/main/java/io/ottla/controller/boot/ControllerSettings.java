@@ -68,6 +68,6 @@ final class ControllerSettings {
     long balanceMs = config.topics().leaderRebalance() ? config.topics().leaderRebalanceSeconds() * 1_000L : 0;
     return new ControlSettings(clusterId, configs, sessionMs, quietMs(config.broker()), Math.max(1, sessionMs / 6),
         balanceMs, IMBALANCE_PERCENT, BALANCE_MIN_UNFENCED_MS, config.topics().balanceStableMs(),
-        FirstAdministrator.of(config.adminPasswordFile(), formed));
+        ControlSettings.DEGRADED_AFTER_MS, FirstAdministrator.of(config.adminPasswordFile(), formed));
   }
 }

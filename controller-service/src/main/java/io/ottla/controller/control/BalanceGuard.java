@@ -1,6 +1,7 @@
 package io.ottla.controller.control;
 
 import io.ottla.common.metadata.BrokerRegistration;
+import io.ottla.common.metadata.Degradation;
 import io.ottla.common.metadata.MetadataImage;
 import io.ottla.common.metadata.QuorumRecovery;
 import io.ottla.common.wire.admin.BalanceResponse.Kind;
@@ -100,7 +101,7 @@ final class BalanceGuard {
       return State.DECOMMISSIONING;
     }
     if (broker.active()) {
-      return State.IN_SERVICE;
+      return image.isAvoided(broker.brokerId()) ? State.DEGRADED : State.IN_SERVICE;
     }
     return isLost(broker.brokerId(), settings, nowMs) ? State.LOST : State.RESTARTING;
   }
@@ -137,6 +138,9 @@ final class BalanceGuard {
           + " are shutting down or fenced. A broker's replicas are replaced when it has been fenced for "
           + "replica.balance.broker.lost.ms=" + settings.brokerLostMs() + "."));
     }
+    Degradation.of(image).filter(verdict -> states.get(verdict.brokerId()) == State.DEGRADED)
+        .ifPresent(verdict -> obstacles
+            .add(new Obstacle(Kind.BROKER_DEGRADED, "Load is not balanced while " + verdict.message() + ".")));
     List<Integer> draining = brokers(image, broker -> states.get(broker.brokerId()) == State.DECOMMISSIONING
         && load.replicas(broker.brokerId()) > 0 && !isLost(broker.brokerId(), settings, nowMs));
     if (!draining.isEmpty()) {

@@ -62,6 +62,7 @@ final class BrokerControl {
         && !QuorumRecovery.isLossy(image, command.brokerId())) {
       changes.offer(QuorumRecovery.recordOfLossyRestart(command.brokerId())); // the broker reports it only once
     }
+    NewAddresses.recordOfRegistration(image, command).ifPresent(changes::offer);
     LeaderAndIsrUpdates.brokerRegistered(image, command.brokerId(), departure, command.directoryIds(), changes);
     Decision<Registered> decision = changes.isFull()
         ? partialRegistration(image, changes)
@@ -210,7 +211,8 @@ final class BrokerControl {
           .because(Cause.of(Kind.BROKER_NOT_READY, broker.brokerId()));
     }
     boolean mayServe = broker.fenced() && !broker.inControlledShutdown() && caughtUp
-        && sessions.isLive(command.brokerId(), arrivedMs);
+        && sessions.isLive(command.brokerId(), arrivedMs)
+        && (command.addressVerified() || !NewAddresses.needsVerification(image, broker));
     if (!command.wantFence() && mayServe) {
       return Decision.accept(unfence(image, broker), new Acknowledged(false, false, true), image.index())
           .because(Cause.of(Kind.BROKER_READY, broker.brokerId()));
@@ -225,6 +227,7 @@ final class BrokerControl {
    */
   private List<MetadataRecord> unfence(MetadataImage image, BrokerRegistration broker) {
     BoundedEntry elections = new BoundedEntry(maxEntryRecords);
+    NewAddresses.recordOfUnfencing(image, broker.brokerId()).ifPresent(elections::offer);
     LeaderAndIsrUpdates.brokerUnfenced(image, broker.brokerId(), elections);
     List<MetadataRecord> records = new ArrayList<>();
     records.add(BrokerChange.unfence(broker.brokerId(), broker.brokerEpoch()));

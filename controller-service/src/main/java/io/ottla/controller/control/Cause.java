@@ -37,6 +37,9 @@ public record Cause(Kind kind, List<Integer> brokers, Map<TopicIdPartition, Stri
     LOG_LOST,
     /** The broker has reported the log directories of its replicas. */
     DIRECTORY_ASSIGNED,
+    /** The broker is much slower than the others. */
+    BROKER_DEGRADED,
+    BROKER_RECOVERED,
     ISR_CHANGE,
     /** A partition had no active leader, and one of its replicas has become electable. */
     REPLICA_ELECTABLE,

@@ -49,6 +49,7 @@ import io.ottla.common.wire.admin.UpdateFeaturesRequest;
 import io.ottla.common.wire.broker.AllocateProducerIdsRequest;
 import io.ottla.common.wire.broker.AllocateProducerIdsResponse;
 import io.ottla.common.wire.broker.DiskReport;
+import io.ottla.common.wire.broker.LatencyReport;
 import io.ottla.common.wire.broker.ReportLogsRequest;
 import io.ottla.common.wire.broker.ReportLogsResponse;
 import io.ottla.controller.control.AlterPartitionCommand.ProposalResult;
@@ -201,6 +202,11 @@ public class ClusterControl {
     active.sessions.applied(command.brokerId(), command.brokerEpoch(), command.appliedMetadataIndex());
     if (command.clockMs() != null) {
       active.sessions.clock(command.brokerId(), command.brokerEpoch(), command.clockMs() - arrivedMs);
+    }
+    LatencyReport latency = command.latency();
+    if (latency != null) {
+      active.speculative.broker(command.brokerId()).filter(broker -> broker.brokerEpoch() == command.brokerEpoch())
+          .ifPresent(broker -> active.periodicTasks.degradation().report(broker, latency, arrivedMs));
     }
     TimeInterval clocks = active.sessions.clocks(arrivedMs);
     Decision<Acknowledged> decision =

@@ -21,11 +21,14 @@ import org.jspecify.annotations.Nullable;
  *     leaderships are moved back
  * @param balanceMinUnfencedMs how long a broker must have been unfenced before leaderships are moved back to it
  * @param balanceStableMs how long the brokers in service must be unchanged before replicas move to balance load
+ * @param degradedAfterMs how long a broker must be an outlier before it is degraded
  * @param administrator the initial administrator of a new cluster, or null
  */
 public record ControlSettings(String clusterId, SortedMap<String, String> clusterConfigs, long sessionTimeoutMs,
     long quietMs, long stallThresholdMs, long balanceIntervalMs, int imbalancePercent, long balanceMinUnfencedMs,
-    long balanceStableMs, @Nullable User administrator) {
+    long balanceStableMs, long degradedAfterMs, @Nullable User administrator) {
+  public static final long DEGRADED_AFTER_MS = 3_000;
+
   public ControlSettings {
     clusterConfigs = Collections.unmodifiableSortedMap(new TreeMap<>(clusterConfigs));
     if (sessionTimeoutMs <= 0 || stallThresholdMs <= 0 || stallThresholdMs >= sessionTimeoutMs) {
@@ -39,6 +42,6 @@ public record ControlSettings(String clusterId, SortedMap<String, String> cluste
   public static ControlSettings of(String clusterId, SortedMap<String, String> clusterConfigs, long sessionTimeoutMs) {
     return new ControlSettings(clusterId, clusterConfigs, sessionTimeoutMs, sessionTimeoutMs / 5,
         Math.max(1, sessionTimeoutMs / 6), 60_000,
-        10, 30_000, 60_000, null);
+        10, 30_000, 60_000, DEGRADED_AFTER_MS, null);
   }
 }

@@ -2,6 +2,7 @@ package io.ottla.controller.control;
 
 import io.ottla.common.id.TopicIdPartition;
 import io.ottla.common.metadata.BrokerRegistration;
+import io.ottla.common.metadata.Degradation;
 import io.ottla.common.metadata.MetadataDelta;
 import io.ottla.common.metadata.PartitionState;
 import java.util.ArrayList;
@@ -9,6 +10,7 @@ import java.util.EnumMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.StringJoiner;
 import java.util.TreeMap;
@@ -57,6 +59,7 @@ public final class DecisionEvents {
   }
 
   private List<Event> summarize() {
+    verdictChanged(Degradation.of(delta.before()), Degradation.of(delta.image()));
     for (int id : delta.changedBrokers()) {
       brokerChanged(delta.before().brokers().get(id), delta.image().brokers().get(id));
     }
@@ -70,6 +73,18 @@ public final class DecisionEvents {
     }
     batches.forEach((change, byReason) -> byReason.forEach((reason, batch) -> report(change, reason, batch)));
     return List.copyOf(events);
+  }
+
+  private void verdictChanged(Optional<Degradation> before, Optional<Degradation> after) {
+    if (before.equals(after)) {
+      return;
+    }
+    before.flatMap(verdict -> delta.before().broker(verdict.brokerId()))
+        .ifPresent(broker -> report("broker_degradation_ended", broker, false));
+    after.ifPresent(verdict -> events.add(new Event(true,
+        "event=broker_degraded broker=" + verdict.brokerId() + " brokerEpoch=" + verdict.brokerEpoch() + " reason=\""
+            + verdict.reason() + "\" avoided=" + delta.image().isAvoided(verdict.brokerId()) + " recoveryMs="
+            + verdict.recoveryMs() + " index=" + delta.image().index())));
   }
 
   private void brokerChanged(@Nullable BrokerRegistration before, @Nullable BrokerRegistration after) {

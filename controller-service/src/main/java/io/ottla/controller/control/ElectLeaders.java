@@ -155,6 +155,9 @@ final class ElectLeaders {
       return Optional.of("Broker " + preferred + ", the preferred leader, is not in service; start it, or reassign the "
           + "partition with another broker first.");
     }
+    if (image.isAvoided(preferred)) {
+      return Optional.of("Broker " + preferred + ", the preferred leader, is degraded; retry when it has recovered.");
+    }
     return state.isr().contains(preferred)
         ? Optional.empty()
         : Optional.of("Broker " + preferred + ", the preferred leader, is not in sync yet; retry when it has joined "

@@ -15,14 +15,15 @@ import java.util.function.IntPredicate;
  * @param configuredMinIsr the topic's min ISR, not capped at the number of replicas
  * @param lastKnownLeaderMayLead whether an unclean election of the last known leader is allowed
  * @param anyReplicaMayLead whether an unclean election of any replica is allowed
+ * @param avoided matches a degraded broker, which leads only as a last resort
  */
 record ElectionRules(IntPredicate active, IntPredicate unfenced, int configuredMinIsr, boolean lastKnownLeaderMayLead,
-    boolean anyReplicaMayLead) {
+    boolean anyReplicaMayLead, IntPredicate avoided) {
 
   /** Returns the rules that result from the topic's effective settings and the current broker states. */
   static ElectionRules of(MetadataImage image, TopicImage topic) {
     ElectionRules rules = new ElectionRules(image::isActive, id -> isUnfenced(image, id), image.configuredMinIsr(topic),
-        lastKnownLeaderMayLead(image, topic), anyReplicaMayLead(image, topic));
+        lastKnownLeaderMayLead(image, topic), anyReplicaMayLead(image, topic), image::isAvoided);
     return rules.allowUnclean() && LostTiering.obstacle(image, topic).isPresent() ? rules.cleanOnly() : rules;
   }
 
@@ -37,30 +38,30 @@ record ElectionRules(IntPredicate active, IntPredicate unfenced, int configuredM
 
   /** Returns a copy that allows unclean elections, for an election that an administrator requested. */
   ElectionRules allowingUnclean() {
-    return new ElectionRules(active, unfenced, configuredMinIsr, true, true);
+    return new ElectionRules(active, unfenced, configuredMinIsr, true, true, avoided);
   }
 
   /** Returns a copy that forbids unclean elections, regardless of the topic's settings. */
   ElectionRules cleanOnly() {
-    return new ElectionRules(active, unfenced, configuredMinIsr, false, false);
+    return new ElectionRules(active, unfenced, configuredMinIsr, false, false, avoided);
   }
 
   /** Returns a copy that treats the given broker as already fenced. */
   ElectionRules without(int brokerId) {
     return new ElectionRules(id -> id != brokerId && active.test(id), id -> id != brokerId && unfenced.test(id),
-        configuredMinIsr, lastKnownLeaderMayLead, anyReplicaMayLead);
+        configuredMinIsr, lastKnownLeaderMayLead, anyReplicaMayLead, avoided);
   }
 
   /** Returns a copy that treats the given broker as shutting down: it can remain leader but cannot be elected. */
   ElectionRules withShuttingDown(int brokerId) {
     return new ElectionRules(id -> id != brokerId && active.test(id), unfenced, configuredMinIsr,
-        lastKnownLeaderMayLead, anyReplicaMayLead);
+        lastKnownLeaderMayLead, anyReplicaMayLead, avoided);
   }
 
   /** Returns a copy that treats the given broker as already unfenced and active. */
   ElectionRules with(int brokerId) {
     return new ElectionRules(id -> id == brokerId || active.test(id), id -> id == brokerId || unfenced.test(id),
-        configuredMinIsr, lastKnownLeaderMayLead, anyReplicaMayLead);
+        configuredMinIsr, lastKnownLeaderMayLead, anyReplicaMayLead, avoided);
   }
 
   private static boolean isUnfenced(MetadataImage image, int brokerId) {

@@ -11,6 +11,7 @@ import io.ottla.common.metadata.MetadataRecord;
 import io.ottla.common.metadata.MetadataRecord.FeatureLevel;
 import io.ottla.common.metadata.settings.BalanceConfigs;
 import io.ottla.common.metadata.settings.ClusterConfigs;
+import io.ottla.common.metadata.settings.DegradationConfigs;
 import io.ottla.common.security.User;
 import io.ottla.common.wire.admin.UpdateFeaturesRequest;
 import io.ottla.common.wire.admin.UpdateFeaturesResponse;
@@ -80,6 +81,7 @@ final class FeatureControl {
     if (level < MetadataLevel.RELEASE_0_4 && wanted >= MetadataLevel.RELEASE_0_4) {
       records.add(clusterSetting(ClusterConfigs.SHARE_RETENTION_HOLD.name(), "true"));
       records.add(clusterSetting(ClusterConfigs.COUNT_MAP_ENTRIES.name(), "true"));
+      records.add(clusterSetting(DegradationConfigs.ENABLE.name(), "false"));
     }
     return records;
   }

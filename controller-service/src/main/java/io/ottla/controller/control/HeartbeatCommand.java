@@ -2,6 +2,7 @@ package io.ottla.controller.control;
 
 import io.ottla.common.id.TopicIdPartition;
 import io.ottla.common.time.TimeInterval;
+import io.ottla.common.wire.broker.LatencyReport;
 import java.util.List;
 import java.util.UUID;
 import org.jspecify.annotations.Nullable;
@@ -16,10 +17,20 @@ import org.jspecify.annotations.Nullable;
  * @param lostReplicas the replicas whose logs are no longer usable
  * @param locations the replicas whose actual log directory differs from the metadata
  * @param clockMs the broker's wall-clock time, or null if the broker did not report it
+ * @param latency the broker's measurements, or null
+ * @param addressVerified whether this process has responded at its advertised internal address
  */
 public record HeartbeatCommand(int brokerId, long brokerEpoch, long appliedMetadataIndex, boolean wantFence,
     boolean wantShutdown, List<UUID> offlineDirectoryIds, List<Lost> lostReplicas, List<Location> locations,
-    @Nullable Long clockMs) {
+    @Nullable Long clockMs, @Nullable LatencyReport latency, boolean addressVerified) {
+  /** Creates a heartbeat without measurements, from a broker whose address is verified. */
+  public HeartbeatCommand(int brokerId, long brokerEpoch, long appliedMetadataIndex, boolean wantFence,
+      boolean wantShutdown, List<UUID> offlineDirectoryIds, List<Lost> lostReplicas, List<Location> locations,
+      @Nullable Long clockMs) {
+    this(brokerId, brokerEpoch, appliedMetadataIndex, wantFence, wantShutdown, offlineDirectoryIds, lostReplicas,
+        locations, clockMs, null, true);
+  }
+
   public HeartbeatCommand {
     offlineDirectoryIds = List.copyOf(offlineDirectoryIds);
     lostReplicas = List.copyOf(lostReplicas);

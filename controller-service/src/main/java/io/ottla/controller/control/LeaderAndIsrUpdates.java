@@ -2,6 +2,8 @@ package io.ottla.controller.control;
 
 import io.ottla.common.id.TopicIdPartition;
 import io.ottla.common.metadata.BrokerRegistration;
+import io.ottla.common.metadata.Degradation;
+import io.ottla.common.metadata.LeaderRecoveryState;
 import io.ottla.common.metadata.MetadataImage;
 import io.ottla.common.metadata.MetadataRecord.PartitionChange;
 import io.ottla.common.metadata.PartitionState;
@@ -203,6 +205,24 @@ final class LeaderAndIsrUpdates {
     updates.scan(shares -> shares.of(brokerId).inSync() > 0, (topic, number, state, rules) -> {
       if (state.isr().contains(brokerId) && hasOtherActive(image, state.isr(), brokerId)) {
         updates.removeFromIsr(brokerId, Shutdown.CLEAN, topic, number, state, rules.withShuttingDown(brokerId));
+      }
+    });
+  }
+
+  /** Moves the leaderships of a degraded broker, and removes it from the ISRs that are large enough without it. */
+  static void brokerDegraded(MetadataImage image, int brokerId, BoundedEntry entry) {
+    LeaderAndIsrUpdates updates = new LeaderAndIsrUpdates(image, entry);
+    updates.scan(shares -> shares.of(brokerId).inSync() > 0, (topic, number, state, rules) -> {
+      if (!state.isr().contains(brokerId) || state.leaderRecoveryState() != LeaderRecoveryState.RECOVERED) {
+        return;
+      }
+      List<Integer> active = state.isr().stream().filter(image::isActive).toList();
+      // A leader that its followers cannot reach may already have removed them.
+      boolean yields = state.isr().size() == 1 && hasOtherActive(image, state.elr(), brokerId);
+      if (yields || Degradation.isDispensable(brokerId, active, state, rules.minIsr(state))) {
+        updates.removeFromIsr(brokerId, Shutdown.CLEAN, topic, number, state, rules.cleanOnly());
+      } else if (state.leader() == brokerId) {
+        updates.elect(topic, number, state, rules.cleanOnly());
       }
     });
   }

@@ -2,6 +2,7 @@ package io.ottla.controller.control;
 
 import io.ottla.common.metadata.BrokerRegistration;
 import io.ottla.common.metadata.ConfigResource;
+import io.ottla.common.metadata.Degradation;
 import io.ottla.common.metadata.MetadataDelta;
 import io.ottla.common.metadata.MetadataImage;
 import io.ottla.common.metadata.MetadataLevel;
@@ -39,9 +40,11 @@ final class PeriodicTasks {
   private final ReassignmentTasks replicas;
   private final Balancer balancer;
   private final RecoveryControl recovery;
+  private final DegradationDetector degradation;
   /** The index of the last image that had all cluster settings. The check is repeated only for a newer image. */
   private long configsCompleteAt = -1;
   private boolean electionsDue = true;
+  private boolean demotionsDue = true;
   private long lastBalanceMs;
   private PreferredLeaderBalancer.Batch offeredBalance = PreferredLeaderBalancer.Batch.NONE;
   /** The brokers whose leaderships did not fit into the last batch. The next batch is then due immediately. */
@@ -58,6 +61,7 @@ final class PeriodicTasks {
     this.replicas = new ReassignmentTasks(maxEntryRecords);
     this.recovery = new RecoveryControl(maxEntryRecords);
     this.balancer = new Balancer(image, settings.balanceStableMs(), maxEntryRecords, nowMs);
+    this.degradation = new DegradationDetector(settings, nowMs);
     this.lastBalanceMs = nowMs;
     this.pausedUntilMs = nowMs;
   }
@@ -75,13 +79,18 @@ final class PeriodicTasks {
 
   /** Returns the next change that moves replicas or leaders. A quorum recovery pauses all these tasks. */
   private Optional<PeriodicChange> moves(MetadataImage image, long nowMs) {
-    return unlessEmpty(replicas.completions(image), Kind.REPLICAS_IN_SYNC).or(() -> drain(image))
+    return degradation.next(image, nowMs).or(() -> demotions(image))
+        .or(() -> unlessEmpty(replicas.completions(image), Kind.REPLICAS_IN_SYNC)).or(() -> drain(image))
         .or(() -> unlessEmpty(replicas.growth(image), Kind.MISSING_REPLICAS)).or(() -> balancer.next(image, nowMs))
         .or(() -> balance(image, nowMs));
   }
 
   RecoveryControl recovery() {
     return recovery;
+  }
+
+  DegradationDetector degradation() {
+    return degradation;
   }
 
   Balancer balancer() {
@@ -96,6 +105,8 @@ final class PeriodicTasks {
   /** Notifies the tasks that an entry has been appended, whatever its origin. */
   void appended(MetadataDelta delta, List<MetadataRecord> records, long nowMs) {
     replicas.appended(delta);
+    degradation.appended(delta, nowMs);
+    demotionsDue |= !delta.isEmptyExceptRemote();
     balancer.appended(delta, records, nowMs);
     if (records.size() >= LARGE_ENTRY_RECORDS) {
       pausedUntilMs = nowMs + PAUSE_MS;
@@ -164,6 +175,21 @@ final class PeriodicTasks {
     LeaderAndIsrUpdates.dueElections(image, due);
     electionsDue = !due.records().isEmpty();
     return unlessEmpty(due.records(), Kind.REPLICA_ELECTABLE);
+  }
+
+  /** Returns the changes that route around a degraded broker. Each call rescans until none is left. */
+  private Optional<PeriodicChange> demotions(MetadataImage image) {
+    if (!demotionsDue) {
+      return Optional.empty();
+    }
+    Optional<PeriodicChange> change =
+        Degradation.of(image).map(Degradation::brokerId).filter(image::isAvoided).flatMap(id -> {
+          BoundedEntry due = new BoundedEntry(maxEntryRecords);
+          LeaderAndIsrUpdates.brokerDegraded(image, id, due);
+          return PeriodicChange.unlessEmpty(due.records(), Cause.of(Kind.BROKER_DEGRADED, id));
+        });
+    demotionsDue = change.isPresent();
+    return change;
   }
 
   private Optional<PeriodicChange> drain(MetadataImage image) {

@@ -42,7 +42,7 @@ final class PreferredLeaderBalancer {
   static Batch next(MetadataImage image, int imbalancePercent, Set<Integer> unfinished, IntPredicate settled) {
     Set<Integer> due = dueBrokers(image, imbalancePercent);
     due.addAll(unfinished);
-    due.removeIf(broker -> !image.isActive(broker) || !settled.test(broker));
+    due.removeIf(broker -> !image.isActive(broker) || image.isAvoided(broker) || !settled.test(broker));
     List<MetadataRecord> moves = new ArrayList<>();
     if (!due.isEmpty()) {
       for (TopicImage topic : image.topics()) {

@@ -68,7 +68,8 @@ final class Replacements {
   private Optional<BrokerRegistration> choose(TopicImage topic, Map<Integer, Integer> given, List<Integer> taken,
       Set<Integer> leaving) {
     return candidates.stream().filter(broker -> !taken.contains(broker.brokerId()))
-        .min(Comparator.<BrokerRegistration>comparingLong(broker -> inItsRack(broker, taken, leaving))
+        .min(Comparator.comparing((BrokerRegistration broker) -> image.isAvoided(broker.brokerId()))
+            .thenComparingLong(broker -> inItsRack(broker, taken, leaving))
             .thenComparingInt(broker -> topic.shares().of(broker.brokerId()).replicas()
                 + given.getOrDefault(broker.brokerId(), 0))
             .thenComparingInt(broker -> replicas.getOrDefault(broker.brokerId(), 0))

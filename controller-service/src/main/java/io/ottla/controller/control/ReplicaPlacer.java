@@ -78,7 +78,7 @@ final class ReplicaPlacer {
     Map<Integer, Candidate> candidates = new TreeMap<>();
     for (BrokerRegistration broker : image.brokers().values()) {
       if (mayTakeReplicas(image, broker)) {
-        candidates.put(broker.brokerId(), new Candidate(broker));
+        candidates.put(broker.brokerId(), new Candidate(broker, image.isAvoided(broker.brokerId())));
       }
     }
     for (TopicImage topic : image.topics()) {
@@ -106,8 +106,8 @@ final class ReplicaPlacer {
           "cannot place " + replicationFactor + " replicas on " + brokers.size() + " brokers, " + active
               + " active");
     }
-    List<Candidate> usable =
-        active < replicationFactor ? withInactive(replicationFactor) : matching(broker -> !broker.inactive);
+    List<Candidate> usable = active < replicationFactor ? withInactive(replicationFactor)
+        : matching(broker -> !broker.inactive && (!broker.degraded || active == replicationFactor));
     rotate(usable);
     List<List<Integer>> assignments = new ArrayList<>(partitions);
     for (int number = 0; number < partitions; number++) {
@@ -229,6 +229,7 @@ final class ReplicaPlacer {
     private final long epoch;
     private final String rack;
     private final boolean inactive;
+    private final boolean degraded;
     private final Map<Integer, Integer> followedBy = new HashMap<>();
     private int order;
     private int leaders;
@@ -236,7 +237,8 @@ final class ReplicaPlacer {
     private int allLeaders;
     private int allReplicas;
 
-    private Candidate(BrokerRegistration broker) {
+    private Candidate(BrokerRegistration broker, boolean degraded) {
+      this.degraded = degraded;
       this.id = broker.brokerId();
       this.epoch = broker.brokerEpoch();
       this.rack = Objects.requireNonNullElse(broker.rack(), "");

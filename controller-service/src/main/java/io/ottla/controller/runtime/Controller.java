@@ -71,6 +71,7 @@ public final class Controller implements AutoCloseable {
   private final RaftConfig timings;
   private final RaftTransport transport;
   private final RaftIdentity identity;
+  private volatile long remoteHeartbeatMs = Long.MIN_VALUE;
 
   /**
    * The controller's recovered storage.
@@ -229,10 +230,18 @@ public final class Controller implements AutoCloseable {
    * @param arrivedMs the monotonic time at which the request arrived
    */
   public CompletableFuture<HeartbeatCommand.Acknowledged> heartbeat(HeartbeatCommand command, long arrivedMs) {
+    if (command.brokerId() != identity.self().nodeId()) {
+      remoteHeartbeatMs = arrivedMs;
+    }
     if (!command.wantShutdown()) {
       loop.contact(command.brokerId(), command.brokerEpoch(), arrivedMs);
     }
     return submit((control, _) -> control.heartbeat(command, arrivedMs));
+  }
+
+  /** Returns when the last heartbeat from a broker in another process has arrived. */
+  public long remoteHeartbeatMs() {
+    return remoteHeartbeatMs;
   }
 
   /**

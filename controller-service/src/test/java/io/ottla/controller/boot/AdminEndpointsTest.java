@@ -57,6 +57,7 @@ import io.ottla.common.wire.broker.RegisterBrokerResponse;
 import io.ottla.common.wire.broker.ReportLogsRequest;
 import io.ottla.common.wire.broker.RestartClass;
 import io.ottla.common.wire.replica.AppliedResponse;
+import io.ottla.common.wire.replica.BrokerIdentity;
 import io.ottla.controller.runtime.RuntimeObserver;
 import java.net.ServerSocket;
 import java.nio.file.Path;
@@ -102,6 +103,7 @@ final class AdminEndpointsTest {
       appliedQueries.add(index);
       InternalExchange.reply(out, new AppliedResponse(applied ? index : index - 1));
     });
+    server.route("POST", BrokerIdentity.PATH, (_, out) -> InternalExchange.reply(out, Map.of()));
     node = ControllerNode.start(
         NodeSettings.read(Map.ofEntries(Map.entry("process.roles", "controller"), Map.entry("node.id", "1"),
             Map.entry("listeners", "INTERNAL://127.0.0.1:" + port), Map.entry("management.server.port", "0"),
@@ -136,10 +138,10 @@ final class AdminEndpointsTest {
     }
     RegisterBrokerResponse answer = registered.json(RegisterBrokerResponse.class);
     clusterId = answer.clusterId();
-    HeartbeatResponse beat = ok("/cluster/v1/brokers/heartbeat", new HeartbeatRequest(clusterId, broker,
-        answer.brokerEpoch(), answer.brokerEpoch(), false, false, List.of(), List.of(), List.of(),
-        null), HeartbeatResponse.class);
-    assertThat(beat.fenced()).isFalse();
+    await().atMost(Duration.ofSeconds(60))
+        .until(() -> !ok("/cluster/v1/brokers/heartbeat", new HeartbeatRequest(clusterId, broker,
+            answer.brokerEpoch(), answer.brokerEpoch(), false, false, List.of(), List.of(), List.of(),
+            null), HeartbeatResponse.class).fenced());
     return true;
   }
 
@@ -266,5 +268,23 @@ final class AdminEndpointsTest {
     refused("/cluster/v1/partitions/reassign", Map.of(), ErrorCode.INVALID_REQUEST);
     refused("/cluster/v1/brokers/decommission", new DecommissionBrokerRequest(9, false), ErrorCode.UNKNOWN_BROKER);
     refused("/cluster/v1/brokers/unregister", new UnregisterBrokerRequest(1), ErrorCode.BROKER_IN_USE);
+  }
+
+  @Test
+  void aMalformedAddressKeepsItsBrokerFencedAndTheControllerRunning() throws Exception {
+    long epoch = ok("/cluster/v1/brokers/register",
+        new RegisterBrokerRequest(null, 9, new UUID(1, 9), List.of(new UUID(2, 9)),
+            List.of(new EndpointWire("INTERNAL", "127.0.0.1:x", server.port())), null, -1, RestartClass.LOSSY, "sync",
+            MetadataLevel.FEATURES),
+        RegisterBrokerResponse.class).brokerEpoch();
+    HeartbeatRequest request =
+        new HeartbeatRequest(clusterId, 9, epoch, epoch, false, false, List.of(), List.of(), List.of(), null);
+
+    HeartbeatResponse beat = await().atMost(Duration.ofSeconds(60)).until(
+        () -> ok("/cluster/v1/brokers/heartbeat", request, HeartbeatResponse.class),
+        one -> one.addressProblem() != null);
+
+    assertThat(beat.fenced()).isTrue();
+    assertThat(beat.addressProblem()).contains("127.0.0.1:x");
   }
 }

@@ -208,11 +208,10 @@ final class ControllerQuorumTest {
             List.of(new EndpointWire("CLIENT", "localhost", 8081)), null, -1, RestartClass.LOSSY, "sync",
             MetadataLevel.FEATURES),
         RegisterBrokerResponse.class);
-    HeartbeatResponse beat = post(viaNode, "/cluster/v1/brokers/heartbeat",
+    await().atMost(Duration.ofSeconds(60)).until(() -> !post(viaNode, "/cluster/v1/brokers/heartbeat",
         new HeartbeatRequest(registered.clusterId(), 11, registered.brokerEpoch(), registered.brokerEpoch(), false,
             false, List.of(), List.of(), List.of(), null),
-        HeartbeatResponse.class);
-    assertThat(beat.fenced()).isFalse();
+        HeartbeatResponse.class).fenced());
   }
 
   private void createTopic(int viaNode, String name) {

@@ -176,5 +176,6 @@ class FeatureControlTest {
 
     update(5, false, CONTROLLER);
     assertThat(control.speculative().clusterConfig("share.retention.hold.enable")).contains("true");
+    assertThat(control.speculative().clusterConfig("broker.degraded.enable")).contains("false");
   }
 }

@@ -202,7 +202,8 @@ class SecurityControlTest {
     ControlSettings plain = ControlSettings.of(TestCluster.CLUSTER, new TreeMap<>(Map.of("durability", "sync")),
         TestCluster.SESSION_MS);
     ControlSettings settings = new ControlSettings(plain.clusterId(), plain.clusterConfigs(), plain.sessionTimeoutMs(),
-        plain.quietMs(), plain.stallThresholdMs(), 0, 10, 0, plain.balanceStableMs(), new User("admin", "v", true));
+        plain.quietMs(), plain.stallThresholdMs(), 0, 10, 0, plain.balanceStableMs(), plain.degradedAfterMs(),
+        new User("admin", "v", true));
     ClusterControl control = new ClusterControl(settings, new SeededSource(1));
     control.activate(0);
     var records = control.nextPeriodicTask(0).orElseThrow().records();

@@ -17,6 +17,7 @@ import io.ottla.common.wire.ErrorReply;
 import io.ottla.common.wire.QuorumMessages.TransferRequest;
 import io.ottla.common.wire.QuorumMessages.TransferResponse;
 import io.ottla.common.wire.QuorumMessages.VoterChangeRequest;
+import io.ottla.common.wire.replica.BrokerIdentity;
 import io.ottla.controller.formation.PeerIdentity;
 import io.ottla.controller.http.RaftPaths;
 import io.ottla.controller.http.inbound.ControllerHost;
@@ -78,6 +79,11 @@ final class QuorumRequestsTest {
     @Override
     public CompletableFuture<Boolean> hasApplied(Endpoint broker, long index, long maxWaitMs) {
       throw new AssertionError("no request of this test waits for brokers");
+    }
+
+    @Override
+    public CompletableFuture<Optional<String>> verifyAddress(Endpoint address, BrokerIdentity expected) {
+      throw new AssertionError("no request of this test is a heartbeat");
     }
 
     @Override

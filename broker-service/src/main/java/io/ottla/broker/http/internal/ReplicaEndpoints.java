@@ -25,6 +25,7 @@ import io.ottla.common.stream.StreamServer;
 import io.ottla.common.wire.WireJson;
 import io.ottla.common.wire.replica.BinaryFrame;
 import io.ottla.common.wire.replica.BinaryHeaders;
+import io.ottla.common.wire.replica.BrokerIdentity;
 import io.ottla.common.wire.replica.FetchRequest;
 import io.ottla.common.wire.replica.ForwardedMessages.DeleteRecordsRequest;
 import io.ottla.common.wire.replica.ForwardedMessages.DeleteRecordsResponse;
@@ -49,6 +50,7 @@ import java.util.function.Consumer;
 public final class ReplicaEndpoints {
 
   private static final int MAX_JSON_BYTES = 16 * 1024 * 1024;
+  private static final int SMALL_BODY_BYTES = 4 * 1024;
 
   private final ReplicaManager replicas;
   private final CoordinatorEndpoint<ForwardReadRequest, ?> embedded;
@@ -79,10 +81,12 @@ public final class ReplicaEndpoints {
   /** Registers the routes. Until then, requests to them fail with an error that this node is still starting. */
   public void addTo(InternalServer server, Consumer<StreamServer> otherRoutes) {
     server.route("GET", "/replica/v1/status", this::status);
+    server.route("POST", BrokerIdentity.PATH, this::verifyIdentity);
     StreamServer routes = new StreamServer(memory, streams);
     otherRoutes.accept(routes);
     routes
         .routeInLoop(ReplicaCalls.FETCH, MemoryUse.REPLICATION, MAX_JSON_BYTES, this::fetch)
+        .routeInLoop(ReplicaCalls.PROBE, MemoryUse.REPLICATION, SMALL_BODY_BYTES, this::probe)
         .routeInLoop(ReplicaCalls.APPEND, MemoryUse.FORWARDED_PRODUCE, maxBodyBytes, this::append)
         .routeInLoop(ReplicaCalls.GUARDED_APPEND, MemoryUse.FORWARDED_PRODUCE, maxBodyBytes, this::appendGuarded)
         .route(ReplicaCalls.READ, MemoryUse.FORWARDED_READ, MAX_JSON_BYTES, this::read)
@@ -211,6 +215,23 @@ public final class ReplicaEndpoints {
 
   private void status(HttpServletRequest request, HttpServletResponse response) throws IOException {
     InternalExchange.reply(response, replicas.status(Boolean.parseBoolean(request.getParameter("digest"))));
+  }
+
+  private void probe(ServedCall call, byte[] body, HeldMemory held) {
+    if (!ByteBuffer.wrap(body).equals(ReplicaCalls.probeBody(session.brokerId()))) {
+      throw ErrorCode.UNKNOWN_BROKER.exception("the address belongs to broker " + session.brokerId());
+    }
+    call.respond(ByteBuffer.wrap(body));
+  }
+
+  private void verifyIdentity(HttpServletRequest request, HttpServletResponse response) throws IOException {
+    BrokerIdentity expected = InternalExchange.json(request, SMALL_BODY_BYTES, BrokerIdentity.class);
+    requireCluster(expected.clusterId());
+    if (expected.brokerId() != session.brokerId() || expected.brokerEpoch() != session.brokerEpoch()) {
+      throw ErrorCode.INVALID_REQUEST.exception(
+          "the address belongs to broker " + session.brokerId() + " with epoch " + session.brokerEpoch());
+    }
+    InternalExchange.reply(response, expected);
   }
 
   private void requireCluster(String clusterId) {

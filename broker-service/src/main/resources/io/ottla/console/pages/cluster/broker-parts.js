@@ -26,6 +26,7 @@ import { bar } from './bar.js';
  * @property {number | null} heap_max_bytes
  * @property {number | null} [kept_logs] absent in the response of an older broker
  * @property {string | null} [version]
+ * @property {string | null} [degraded_reason]
  * @property {Record<string, string>} [kafka_listeners]
  */
 
@@ -47,19 +48,22 @@ export function brokersQuery(host) {
     async (signal) => (await get('/ottla/v1/brokers', signal)).brokers,
     (/** @type {Broker[]} */ brokers, { type, data }) =>
       type === 'broker'
-        ? brokers.map((one) => (one.broker_id === data.broker_id ? { ...one, ...data } : one))
+        ? brokers.map((one) => (one.broker_id === data.broker_id ? { ...one, degraded_reason: null, ...data } : one))
         : brokers,
     { pollMs: POLL_MS, on: (event) => event.type === 'broker' },
   );
 }
 
 /** @param {Broker} broker */
-export function brokerState({ state, reachable }) {
+export function brokerState({ state, reachable, degraded_reason }) {
   if (state === 'SHUTTING_DOWN') {
     return badge('warn', 'Shutting down');
   }
   if (state !== 'ACTIVE') {
     return badge('bad', 'Fenced');
+  }
+  if (degraded_reason) {
+    return badge('warn', 'Degraded');
   }
   return reachable ? badge('ok', 'In service') : badge('warn', 'No response');
 }

@@ -106,7 +106,10 @@ export default class BrokerPage extends Page {
   }
 
   /** @param {Broker} broker */
-  #advice({ broker_id, state, reachable, leaders }) {
+  #advice({ broker_id, state, reachable, leaders, degraded_reason }) {
+    if (degraded_reason) {
+      return callout('warn', `This broker is degraded: ${degraded_reason}. The state ends once the broker is healthy.`);
+    }
     if (state === 'SHUTTING_DOWN') {
       return callout(
         'warn',

@@ -47,6 +47,7 @@ function problemsOf(
 ) {
   const silentBrokers = brokers?.filter((one) => one.state === 'ACTIVE' && !one.reachable).length ?? 0;
   const silentControllers = quorum?.nodes.filter((node) => !node.reachable).length ?? 0;
+  const degraded = brokers?.find((one) => one.degraded_reason);
   const fullDisks = brokers?.filter(isDiskNearlyFull).length ?? 0;
   const keeping = brokers?.filter((one) => one.kept_logs) ?? [];
   const keptLogs = keeping.reduce((sum, one) => sum + (one.kept_logs ?? 0), 0);
@@ -76,6 +77,11 @@ function problemsOf(
       text: `${subject(under_min_isr, 'partition')} below the minimum ISR.`,
       href: 'partitions?problem=under_replicated',
       detail: 'Writes with acks=all fail until more replicas are in sync.',
+    },
+    degraded !== undefined && {
+      tone: 'warn',
+      text: `Broker ${degraded.broker_id} is degraded: ${degraded.degraded_reason}.`,
+      href: `brokers/${degraded.broker_id}`,
     },
     brokers_fenced > 0 && {
       tone: 'warn',

@@ -9,7 +9,7 @@ import { time } from '../../ui/parts.js';
  *
  * @typedef {object} Change
  * @property {number} seen_at
- * @property {{broker_id: number, state: string} | null} broker
+ * @property {{broker_id: number, state: string, degraded_reason?: string} | null} broker
  * @property {{name: string, deleted: boolean} | null} topic
  * @property {import('../../ui/partition-map.js').Partition | null} partition
  * @property {number} partitions
@@ -30,7 +30,9 @@ function partitionLine({ topic, partition, leader, isr }) {
 /** @param {Change} change */
 function line({ broker, topic, partition, partitions, ordered_queue: queue }) {
   if (broker) {
-    const change = BROKER_CHANGES[broker.state] ?? 'was unregistered';
+    const change = broker.degraded_reason
+      ? `is degraded: ${broker.degraded_reason}`
+      : (BROKER_CHANGES[broker.state] ?? 'was unregistered');
     return html`<a href="brokers/${broker.broker_id}">Broker ${broker.broker_id}</a> ${change}`;
   }
   if (topic && queue) {

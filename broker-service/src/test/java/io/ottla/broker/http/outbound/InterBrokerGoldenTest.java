@@ -11,6 +11,7 @@ import io.ottla.broker.queue.core.Settlement;
 import io.ottla.broker.transaction.TransactionCall;
 import io.ottla.broker.transaction.core.TransactionState;
 import io.ottla.common.error.ErrorCode;
+import io.ottla.common.wire.replica.BrokerIdentity;
 import io.ottla.common.wire.replica.ReplicaCalls;
 import io.ottla.common.wire.replica.UsageMessages;
 import java.lang.reflect.Field;
@@ -27,6 +28,8 @@ class InterBrokerGoldenTest {
     }
     new ReplicaSamples(golden).check();
     QuerySamples.check(golden);
+    golden.encoded("probe request and response", ReplicaCalls.probeBody(103).array());
+    golden.checkJson("identity request and response", new BrokerIdentity("c1", 103, 7));
     constants(golden, "error code", ErrorCode.class);
     constants(golden, "group state", GroupDescription.State.class);
     constants(golden, "group phase", GroupDescription.Phase.class);

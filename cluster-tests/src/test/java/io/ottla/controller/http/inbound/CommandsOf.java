@@ -21,7 +21,7 @@ public final class CommandsOf {
 
   /** See {@link Commands}. */
   public static HeartbeatCommand heartbeat(HeartbeatRequest request) {
-    return Commands.heartbeat(request);
+    return Commands.heartbeat(request, true);
   }
 
   /** See {@link Commands}. */

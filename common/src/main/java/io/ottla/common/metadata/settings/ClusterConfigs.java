@@ -67,6 +67,7 @@ public final class ClusterConfigs {
   /** The dynamic settings that have a built-in default and exist only for the whole cluster. */
   private static final List<ConfigKey> KEYS = Stream.concat(BalanceConfigs.KEYS.stream(), Stream.of(REPLICA_SELECTOR,
       ThrottleConfigs.RATE, SCHEMA_REGISTRY_MAX_BYTES, COUNT_MAP_ENTRIES, SHARE_RETENTION_HOLD,
+      DegradationConfigs.ENABLE, DegradationConfigs.LATENCY_MS,
       ConfigKey.flag(AUTO_CREATE_TOPICS, AUTO_CREATE_TOPICS, "Whether a topic is created on first use.")
           .since(MetadataLevel.KAFKA_PROTOCOL)))
       .toList();

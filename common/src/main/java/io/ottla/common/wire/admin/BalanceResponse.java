@@ -61,6 +61,8 @@ public record BalanceResponse(String mode, boolean running, int movesInProgress,
     /** Only missing replicas are planned. */
     BROKER_RESTARTING,
     /** Only missing replicas are planned. */
+    BROKER_DEGRADED,
+    /** Only missing replicas are planned. */
     DECOMMISSIONING,
     /** Only missing replicas are planned. */
     SIZES_UNKNOWN,
@@ -78,6 +80,8 @@ public record BalanceResponse(String mode, boolean running, int movesInProgress,
   /** The state of a broker, as the planner sees it. */
   public enum State {
     IN_SERVICE,
+    /** Keeps its replicas, and gets no new ones. */
+    DEGRADED,
     /** Shutting down, or fenced for less than {@code replica.balance.broker.lost.ms}. */
     RESTARTING,
     LOST,

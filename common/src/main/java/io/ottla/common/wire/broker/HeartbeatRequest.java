@@ -16,16 +16,18 @@ import org.jspecify.annotations.Nullable;
  * @param replicaDirectories the replicas whose actual log directory differs from the metadata or is not recorded in it
  * @param clockMs the broker's wall-clock time; null if an older broker sent the request
  * @param disk the disk usage and log sizes, which only some heartbeats carry; an older controller ignores them
+ * @param latency null below metadata level 5, and while the broker is starting
  */
 public record HeartbeatRequest(String clusterId, int brokerId, long brokerEpoch, long appliedMetadataIndex,
     boolean wantFence, boolean wantShutdown, List<UUID> offlineDirectoryIds, List<LostReplica> lostReplicas,
     List<ReplicaDirectory> replicaDirectories, @Nullable Long clockMs,
-    @JsonInclude(JsonInclude.Include.NON_NULL) @Nullable DiskReport disk) {
-  /** Creates a heartbeat without a disk report. */
+    @JsonInclude(JsonInclude.Include.NON_NULL) @Nullable DiskReport disk,
+    @JsonInclude(JsonInclude.Include.NON_NULL) @Nullable LatencyReport latency) {
+  /** Creates a heartbeat without reports. */
   public HeartbeatRequest(String clusterId, int brokerId, long brokerEpoch, long appliedMetadataIndex,
       boolean wantFence, boolean wantShutdown, List<UUID> offlineDirectoryIds, List<LostReplica> lostReplicas,
       List<ReplicaDirectory> replicaDirectories, @Nullable Long clockMs) {
     this(clusterId, brokerId, brokerEpoch, appliedMetadataIndex, wantFence, wantShutdown, offlineDirectoryIds,
-        lostReplicas, replicaDirectories, clockMs, null);
+        lostReplicas, replicaDirectories, clockMs, null, null);
   }
 }

@@ -13,12 +13,14 @@ import org.jspecify.annotations.Nullable;
  * @param commitIndex the commit index of the metadata log
  * @param clocks the median of the brokers' wall clocks when the heartbeat arrived, or null if it is not known
  * @param reportLogs whether the controller needs a {@link ReportLogsRequest} from the broker
+ * @param addressProblem why the controller cannot reach the broker at its advertised internal address, or null
  */
 public record HeartbeatResponse(boolean fenced, boolean shouldShutdown, boolean caughtUp, long term,
-    long commitIndex, @Nullable TimeInterval clocks, @JsonInclude(JsonInclude.Include.NON_DEFAULT) boolean reportLogs) {
+    long commitIndex, @Nullable TimeInterval clocks, @JsonInclude(JsonInclude.Include.NON_DEFAULT) boolean reportLogs,
+    @JsonInclude(JsonInclude.Include.NON_NULL) @Nullable String addressProblem) {
   /** Creates a response that requests no report. */
   public HeartbeatResponse(boolean fenced, boolean shouldShutdown, boolean caughtUp, long term, long commitIndex,
       @Nullable TimeInterval clocks) {
-    this(fenced, shouldShutdown, caughtUp, term, commitIndex, clocks, false);
+    this(fenced, shouldShutdown, caughtUp, term, commitIndex, clocks, false, null);
   }
 }

@@ -6,6 +6,7 @@ import io.ottla.common.wire.replica.ForwardedMessages.ForwardAppendRequest;
 import io.ottla.common.wire.replica.ForwardedMessages.ForwardAppendResponse;
 import io.ottla.common.wire.replica.ForwardedMessages.ForwardReadRequest;
 import io.ottla.common.wire.replica.ForwardedMessages.ForwardReadResponse;
+import java.nio.ByteBuffer;
 
 /**
  * The request types on the persistent connection between two brokers, comparable to Kafka's API keys. A body is a
@@ -31,8 +32,14 @@ public final class ReplicaCalls {
   public static final int TRANSACTION = 7;
   /** The markers of a transaction for the partitions of one leader. Requires metadata level 3. */
   public static final int MARKERS = 8;
+  /** Measures the round trip. Both bodies are the receiver's id in four bytes. Requires metadata level 5. */
+  public static final int PROBE = 9;
 
   private ReplicaCalls() {
+  }
+
+  public static ByteBuffer probeBody(int receiverId) {
+    return ByteBuffer.allocate(Integer.BYTES).putInt(0, receiverId);
   }
 
   /**
@@ -54,6 +61,7 @@ public final class ReplicaCalls {
       case QUEUE -> "/replica/v1/queue";
       case TRANSACTION -> "/replica/v1/transaction";
       case MARKERS -> "/replica/v1/markers";
+      case PROBE -> "/replica/v1/probe";
       default -> throw new IllegalArgumentException("unknown request type: " + kind);
     };
   }

@@ -32,6 +32,7 @@ import io.ottla.common.wire.broker.MetadataFetchResponse;
 import io.ottla.common.wire.broker.RegisterBrokerRequest;
 import io.ottla.common.wire.broker.RegisterBrokerResponse;
 import io.ottla.common.wire.broker.ReportLogsRequest;
+import io.ottla.common.wire.replica.BrokerIdentity;
 import io.ottla.controller.control.HeartbeatCommand;
 import io.ottla.controller.formation.PeerIdentity;
 import io.ottla.controller.raft.Voter;
@@ -57,6 +58,7 @@ final class ClusterEndpoints {
   private final ControllerHost host;
   private final MonotonicClock clock;
   private final AclEnforcer authorizer;
+  private final AddressChecks addresses;
   /** Limits the bodies of the schema registrations in progress, which any producer can cause through any broker. */
   private final MemoryBudget registrations = new MemoryBudget(2L * MetadataRecord.MAX_ENTRY_BYTES);
 
@@ -64,6 +66,7 @@ final class ClusterEndpoints {
     this.authorizer = authorizer;
     this.host = host;
     this.clock = clock;
+    this.addresses = new AddressChecks(host, clock);
   }
 
   void addTo(ControllerRoutes routes) {
@@ -163,8 +166,10 @@ final class ClusterEndpoints {
       throws InterruptedException {
     long arrivedMs = clock.millis();
     checkBroker(caller, controller, request.clusterId(), request.brokerId());
+    AddressChecks.State address = addresses
+        .of(new BrokerIdentity(request.clusterId(), request.brokerId(), request.brokerEpoch()), controller.status());
     HeartbeatCommand.Acknowledged beat = ControllerRoutes
-        .await(controller.heartbeat(Commands.heartbeat(request), arrivedMs));
+        .await(controller.heartbeat(Commands.heartbeat(request, address.verified()), arrivedMs));
     if (request.disk() != null) {
       controller.reportDisk(request.brokerId(), request.brokerEpoch(), request.disk());
     }
@@ -173,7 +178,7 @@ final class ClusterEndpoints {
     // Confirm leadership with a majority, so that a deposed or partitioned controller cannot extend a broker's lease.
     long committed = ControllerRoutes.await(controller.read()).index();
     return new HeartbeatResponse(beat.fenced(), beat.shouldShutdown(), beat.caughtUp(), term, committed,
-        beat.clocks(), beat.reportLogs());
+        beat.clocks(), beat.reportLogs(), address.problem());
   }
 
   private Object alter(AlterPartitionsRequest request, CertifiedNode caller, Controller controller)

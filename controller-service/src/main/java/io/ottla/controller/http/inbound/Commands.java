@@ -43,7 +43,7 @@ final class Commands {
         request.topicIds() == null ? List.of() : present(request.topicIds(), "topicIds"));
   }
 
-  static HeartbeatCommand heartbeat(HeartbeatRequest request) {
+  static HeartbeatCommand heartbeat(HeartbeatRequest request, boolean addressVerified) {
     return new HeartbeatCommand(id(request.brokerId()), request.brokerEpoch(), request.appliedMetadataIndex(),
         request.wantFence(), request.wantShutdown(), orEmpty(request.offlineDirectoryIds()),
         orEmpty(request.lostReplicas()).stream()
@@ -53,7 +53,7 @@ final class Commands {
             .map(one -> new HeartbeatCommand.Location(partition(one.topicId(), one.partition()),
                 present(one.directoryId(), "directoryId")))
             .toList(),
-        request.clockMs());
+        request.clockMs(), request.latency(), addressVerified);
   }
 
   /** Treats an omitted list as empty. A sender may omit a list because it is empty or because the sender is older. */

@@ -1,6 +1,7 @@
 package io.ottla.controller.http.inbound;
 
 import io.ottla.common.metadata.Endpoint;
+import io.ottla.common.wire.replica.BrokerIdentity;
 import io.ottla.controller.formation.PeerIdentity;
 import io.ottla.controller.raft.Voter;
 import io.ottla.controller.runtime.Controller;
@@ -31,6 +32,9 @@ public interface ControllerHost {
 
   /** Completes with whether the broker at this endpoint applies a metadata log entry within {@code maxWaitMs}. */
   CompletableFuture<Boolean> hasApplied(Endpoint broker, long index, long maxWaitMs);
+
+  /** Completes with the reason why a broker's process has not responded at an address, or empty if it has. */
+  CompletableFuture<Optional<String>> verifyAddress(Endpoint address, BrokerIdentity expected);
 
   /** Takes this controller out of its quorum, because a node of its cluster has this higher recovery epoch. */
   void superseded(long recoveryEpoch);

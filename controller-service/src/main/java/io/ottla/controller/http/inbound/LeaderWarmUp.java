@@ -75,7 +75,7 @@ public final class LeaderWarmUp {
     byte[] body = WireJson
         .write(new HeartbeatRequest(NAME, BROKER, epoch, epoch, false, false, List.of(), List.of(), List.of(), NOW_MS));
     HeartbeatCommand.Acknowledged beat = commit(
-        control.heartbeat(Commands.heartbeat(WireJson.read(body, HeartbeatRequest.class)), NOW_MS));
+        control.heartbeat(Commands.heartbeat(WireJson.read(body, HeartbeatRequest.class), true), NOW_MS));
     WireJson.write(
         new HeartbeatResponse(beat.fenced(), beat.shouldShutdown(), beat.caughtUp(), TERM, epoch, beat.clocks()));
   }

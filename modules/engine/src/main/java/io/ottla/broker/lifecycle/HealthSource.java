@@ -1,5 +1,8 @@
 package io.ottla.broker.lifecycle;
 
+import io.ottla.common.wire.broker.LatencyReport;
+import java.util.List;
+import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.SortedMap;
 import java.util.TreeMap;
@@ -25,6 +28,24 @@ public interface HealthSource {
   /** Returns for how long the metadata image in a log directory has lacked a change, or 0. */
   default long imageOutdatedMs() {
     return 0;
+  }
+
+  default List<String> hungLogDirs() {
+    return List.of();
+  }
+
+  /** Returns why the controller considers this broker degraded, if it does. */
+  default Optional<String> degradedReason() {
+    return Optional.empty();
+  }
+
+  default Optional<LatencyReport> latency() {
+    return Optional.empty();
+  }
+
+  /** Returns why the controller cannot reach this broker at its advertised internal address, if it cannot. */
+  default Optional<String> addressProblem() {
+    return Optional.empty();
   }
 
   ProducerCounts producers();

@@ -5,6 +5,7 @@ import io.ottla.common.error.OttlaException;
 import io.ottla.common.wire.broker.DiskReport;
 import io.ottla.common.wire.broker.HeartbeatRequest;
 import io.ottla.common.wire.broker.HeartbeatResponse;
+import io.ottla.common.wire.broker.LatencyReport;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
@@ -50,6 +51,8 @@ public final class HeartbeatLoop implements AutoCloseable {
   private long committed = NO_RESPONSE;
   private volatile long lastBeatMs;
   private volatile Consumer<HeartbeatResponse> observer = _ -> {};
+  private volatile Supplier<@Nullable LatencyReport> latency = () -> null;
+  private volatile @Nullable String addressProblem;
 
   /**
    * @param appliedIndex supplies the index of the last metadata entry that was applied, not merely received
@@ -76,6 +79,16 @@ public final class HeartbeatLoop implements AutoCloseable {
   /** Sets the callback for each response, which must not block. */
   public void observe(Consumer<HeartbeatResponse> action) {
     observer = action;
+  }
+
+  /** Sets the source of the latencies that heartbeats report, which must not block. */
+  public void reportLatency(Supplier<@Nullable LatencyReport> source) {
+    latency = source;
+  }
+
+  /** See {@link HeartbeatResponse#addressProblem}. */
+  public @Nullable String addressProblem() {
+    return addressProblem;
   }
 
   /** Starts sending heartbeats. The broker must have registered first. */
@@ -181,11 +194,17 @@ public final class HeartbeatLoop implements AutoCloseable {
     StorageReport report = storage.get();
     return new HeartbeatRequest(session.clusterId(), session.brokerId(), session.brokerEpoch(),
         appliedIndex.getAsLong(), !ready.getAsBoolean(), wantsShutdown(), report.offlineDirectoryIds(),
-        report.lostReplicas(), report.replicaDirectories(), clock.wallMs(), disks.next(clock.millis()));
+        report.lostReplicas(), report.replicaDirectories(), clock.wallMs(), disks.next(clock.millis()),
+        latency.get());
   }
 
   void onResponse(BrokerSession.Moment sentAt, HeartbeatResponse response) {
     logFencingChange(response);
+    if (addressProblem == null && response.addressProblem() != null) {
+      LOG.warn("event=address_unverified reason=\"{}\" remedy=\"check advertised.listeners and the firewall; the "
+          + "address must resolve before the broker is ready\"", response.addressProblem());
+    }
+    addressProblem = response.addressProblem();
     disks.onResponse(response);
     session.acknowledged(sentAt, response);
     observer.accept(response);

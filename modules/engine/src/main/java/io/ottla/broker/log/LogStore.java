@@ -382,6 +382,11 @@ public final class LogStore implements AutoCloseable {
     directory.concurrently(rejected, flushDirectly);
   }
 
+  /** Returns a file that the caller must close before this store. */
+  public ProbeFile newProbeFile() {
+    return new ProbeFile(directory);
+  }
+
   /** See {@link LogDirectory#concurrently}. */
   public <T> void concurrently(Collection<T> items, Consumer<T> task) {
     directory.concurrently(items, task);

@@ -55,6 +55,10 @@ public final class BrokerMetrics {
           .register(registry);
     }
     status("ottla.broker.fenced", "1 if this broker is fenced", now -> now.fenced() ? 1 : 0);
+    gauge("ottla.broker.degraded", "1 if the controller considers this broker much slower than the others",
+        from -> from.degradedReason().isPresent() ? 1 : 0);
+    gauge("ottla.log.dirs.hung", "Log directories in which a file operation has been running for 5 s",
+        from -> from.hungLogDirs().size());
     delayed("fetch", BrokerActivity::waitingReads);
     delayed("produce", BrokerActivity::waitingWrites);
     gauge("ottla.clock.offset.seconds", "How far this broker's clock is ahead of the majority of brokers; 0 if no "

@@ -6,7 +6,6 @@ import io.ottla.broker.log.PartitionLog;
 import io.ottla.broker.log.SliceGoneException;
 import io.ottla.broker.replica.AppendDecision;
 import io.ottla.broker.replica.LeaderReplica;
-import io.ottla.common.disk.DirectoryIo;
 import io.ottla.common.error.ErrorCode;
 import io.ottla.common.error.OttlaException;
 import io.ottla.common.record.Record;
@@ -17,6 +16,7 @@ import java.nio.ByteBuffer;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
 
 /** The {@link Leadership} implementation for a replica on this broker. */
 final class LocalLeadership implements Leadership {
@@ -30,6 +30,7 @@ final class LocalLeadership implements Leadership {
   private final PartitionContext context;
   private final int epoch;
   private final long start;
+  private volatile long knownHighWatermark;
 
   LocalLeadership(Partition partition, PartitionContext context, LeaderReplica leader) {
     this.partition = partition;
@@ -78,7 +79,7 @@ final class LocalLeadership implements Leadership {
   public long append(ByteBuffer batch) {
     long nowMs = context.clock().forRecords();
     ByteBuffer stored = replica.log().config().inStoredForm(batch, nowMs);
-    long end = partition.appending(DirectoryIo.NO_STALL_LIMIT, () -> {
+    long end = replica.lock().forWriteUnless(replica::isSuperseded, partition.withFailureHandling(() -> {
       LeaderReplica leader = replica.requireLeader();
       if (leader.leaderEpoch() != epoch) {
         throw leadershipEnded();
@@ -93,7 +94,7 @@ final class LocalLeadership implements Leadership {
         case AppendDecision.Duplicate known -> known.endOffset();
         case AppendDecision.Rejected(ErrorCode code, String message) -> throw new OttlaException(code, message);
       };
-    });
+    }));
     replica.flushIfDue();
     return end;
   }
@@ -104,13 +105,15 @@ final class LocalLeadership implements Leadership {
 
   @Override
   public long highWatermark() {
-    return replica.highWatermark();
+    long current = replica.lock().callUnless(replica::isSuperseded, knownHighWatermark, replica.core()::highWatermark);
+    knownHighWatermark = current;
+    return current;
   }
 
   @Override
   public CompletableFuture<Boolean> committed(long offset) {
-    DelayedProduce wait = replica.lock().call(() -> {
-      LeaderReplica leader = replica.leader();
+    DelayedProduce wait = replica.lock().<@Nullable DelayedProduce>callUnless(replica::isSuperseded, null, () -> {
+      LeaderReplica leader = replica.currentLeader();
       boolean lost = leader == null || leader.leaderEpoch() != epoch;
       if (lost || replica.core().highWatermark() >= offset || !context.purgatory().admit()) {
         return null;
@@ -131,7 +134,7 @@ final class LocalLeadership implements Leadership {
   }
 
   private boolean isCommitted(long offset) {
-    return replica.lock().call(() -> {
+    return replica.lock().callUnless(replica::isSuperseded, false, () -> {
       LeaderReplica leader = replica.leader();
       return leader != null && leader.leaderEpoch() == epoch && replica.core().highWatermark() >= offset;
     });

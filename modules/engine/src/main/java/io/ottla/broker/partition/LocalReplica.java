@@ -19,7 +19,9 @@ import io.ottla.common.error.ErrorCode;
 import io.ottla.common.error.OttlaException;
 import io.ottla.common.id.TopicIdPartition;
 import io.ottla.common.metadata.remote.RemoteLog;
+import io.ottla.common.process.NodeThreads;
 import java.nio.ByteBuffer;
+import java.util.List;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Consumer;
 import java.util.function.LongPredicate;
@@ -574,7 +576,7 @@ public final class LocalReplica {
 
   /** Returns whether this replica is the leader and is in service. Takes no lock. */
   public boolean leads() {
-    return leads && serves();
+    return leads && serves() && !isSuperseded();
   }
 
   /** Returns the slowest follower's lag in records, up to 500 ms old, or 0 if this replica is not the leader. */
@@ -615,7 +617,7 @@ public final class LocalReplica {
     FollowerReplica follower = follower();
     return follower != null && follower.leaderEpoch() >= deferredLeaderEpoch && isInSync(follower.view())
         && context.session().leaseValid() && context.brokers().isResponding(follower.leader()) && !dir.isHung()
-        && !isDownloading()
+        && !isDownloading() && !context.brokers().isAvoided(context.session().brokerId())
             ? follower
             : null;
   }
@@ -716,10 +718,21 @@ public final class LocalReplica {
 
   /**
    * Records that a metadata update was deferred because the disk is stalled, so that clients are no longer served in an
-   * older leader epoch. Takes no lock.
+   * older leader epoch, and ends the requests that wait in it. Takes no lock.
    */
   public void metadataDeferred(int leaderEpoch) {
+    boolean newer = leaderEpoch > deferredLeaderEpoch;
     deferredLeaderEpoch = leaderEpoch;
+    if (newer && isSuperseded()) {
+      List<Runnable> completions = waiters.abandonWithoutLock();
+      // A completion can need the lock, which a hung write may hold.
+      completions.forEach(completion -> NodeThreads.startVirtual("ottla-stalled", completion));
+    }
+  }
+
+  /** Returns whether deferred metadata has ended the leader epoch of this replica's role. Takes no lock. */
+  boolean isSuperseded() {
+    return deferredLeaderEpoch > newestLeaderEpoch;
   }
 
   /**

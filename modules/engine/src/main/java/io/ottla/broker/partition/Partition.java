@@ -178,7 +178,12 @@ public final class Partition {
 
   /** Runs an append under the replica's lock. Throws INDETERMINATE (outcome unknown) if the log or replica fails. */
   <T> T appending(long stallMs, Supplier<T> append) {
-    return replica.lock().forWrite(stallMs, () -> {
+    return replica.lock().forWrite(stallMs, withFailureHandling(append));
+  }
+
+  /** Returns the part of {@link #appending} that runs under the lock. */
+  <T> Supplier<T> withFailureHandling(Supplier<T> append) {
+    return () -> {
       try {
         replica.waiters().beforeAppend();
         return append.get();
@@ -193,7 +198,7 @@ public final class Partition {
         context.fatal().accept(e);
         throw new OttlaException(ErrorCode.INDETERMINATE, "the replica failed during the append");
       }
-    });
+    };
   }
 
   /**
@@ -228,7 +233,7 @@ public final class Partition {
 
   /** Returns a handle to this replica's current leadership, or null if the replica is not the leader. */
   public @Nullable Leadership leadership() {
-    return replica.lock().call(() -> {
+    return replica.lock().<@Nullable Leadership>callUnless(replica::isSuperseded, null, () -> {
       LeaderReplica leader = replica.currentLeader();
       return leader == null ? null : new LocalLeadership(this, context, leader);
     });

@@ -1,10 +1,15 @@
 package io.ottla.broker.partition;
 
 import io.ottla.common.disk.DirectoryIo;
+import io.ottla.common.error.ErrorCode;
 import io.ottla.common.process.NodeThreads;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.locks.LockSupport;
 import java.util.concurrent.locks.ReentrantLock;
+import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
@@ -16,6 +21,8 @@ import org.jspecify.annotations.Nullable;
  * this lock and must not inherit that wait (priority inversion), which {@link #forWrite} and {@link #lock} prevent.
  */
 public final class ReplicaLock {
+  private static final long STALLED_RETRY_MS = 20;
+
   private final ReentrantLock lock = new ReentrantLock();
   /** Lets one virtual thread at a time hand over a write, so that one replica cannot occupy all I/O threads. */
   private final ReentrantLock handOff = new ReentrantLock();
@@ -98,6 +105,52 @@ public final class ReplicaLock {
     } finally {
       handOff.unlock();
       completions.forEach(Runnable::run);
+    }
+  }
+
+  /** Like {@link #call}, but returns {@code otherwise} if the caller becomes obsolete during a stall. */
+  <T extends @Nullable Object> T callUnless(BooleanSupplier obsolete, T otherwise, Supplier<T> action) {
+    while (!io.lockUnlessStalled(lock, DirectoryIo.SHORT_STALL_MS)) {
+      if (obsolete.getAsBoolean()) {
+        return otherwise;
+      }
+      LockSupport.parkNanos(TimeUnit.MILLISECONDS.toNanos(STALLED_RETRY_MS));
+    }
+    try {
+      return action.get();
+    } finally {
+      unlock();
+    }
+  }
+
+  /**
+   * Like {@link #forWrite}, but a virtual thread stops waiting if it becomes obsolete, so that it can release its own
+   * locks. The write may still take effect. The caller must not run several writes concurrently.
+   *
+   * @throws io.ottla.common.error.OttlaException INDETERMINATE if the write was abandoned
+   */
+  <T> T forWriteUnless(BooleanSupplier obsolete, Supplier<T> request) {
+    if (!Thread.currentThread().isVirtual() || lock.isHeldByCurrentThread()) {
+      return call(request);
+    }
+    List<Runnable> completions = new ArrayList<>();
+    CompletableFuture<T> write = io.start(() -> {
+      lock();
+      try {
+        return request.get();
+      } finally {
+        completions.addAll(release());
+      }
+    });
+    try {
+      return DirectoryIo.joinUnless(obsolete, write).orElseThrow(() -> ErrorCode.INDETERMINATE
+          .exception("the leadership ended during a write to a hung disk; the records may commit later"));
+    } finally {
+      if (write.isDone()) {
+        completions.forEach(Runnable::run);
+      } else {
+        var _ = write.whenComplete((_, _) -> completions.forEach(Runnable::run));
+      }
     }
   }
 

@@ -30,7 +30,7 @@ public record ReplicaSelector(ReplicaChoice local, Set<Integer> nearby) {
     }
     Set<Integer> nearby = new HashSet<>();
     for (BrokerRegistration broker : image.brokers().values()) {
-      if (!rack.equals(broker.rack())) {
+      if (!rack.equals(broker.rack()) || image.isAvoided(broker.brokerId())) {
         continue;
       }
       if (broker.brokerId() == brokerId) {

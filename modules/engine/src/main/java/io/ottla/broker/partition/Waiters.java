@@ -15,7 +15,7 @@ import java.util.Queue;
 /**
  * The delayed operations of one partition: appends and deletions that wait for acknowledgement, and follower fetches
  * and consumer reads that wait for new records. Guarded by the partition's lock. Completions are collected here and run
- * after the lock is released.
+ * after the lock is released. The monitor exists for {@link #abandonWithoutLock}.
  */
 final class Waiters {
   private final PartitionReplica replica;
@@ -47,11 +47,11 @@ final class Waiters {
     this.replica = replica;
   }
 
-  void add(DelayedProduce produce) {
+  synchronized void add(DelayedProduce produce) {
     queueOf(produce).add(produce);
   }
 
-  void remove(DelayedProduce produce) {
+  synchronized void remove(DelayedProduce produce) {
     queueOf(produce).remove(produce);
   }
 
@@ -59,19 +59,19 @@ final class Waiters {
     return produce.acks() == -1 ? allAcks : leaderAcks;
   }
 
-  void add(DelayedDeletion deletion) {
+  synchronized void add(DelayedDeletion deletion) {
     deletions.add(deletion);
   }
 
-  void remove(DelayedDeletion deletion) {
+  synchronized void remove(DelayedDeletion deletion) {
     deletions.remove(deletion);
   }
 
-  void add(DelayedFetch fetch) {
+  synchronized void add(DelayedFetch fetch) {
     (fetch.isThrottled() ? throttled : fetches).add(fetch);
   }
 
-  void remove(DelayedFetch fetch) {
+  synchronized void remove(DelayedFetch fetch) {
     fetch.recordWait(replica.leader());
     (fetch.isThrottled() ? throttled : fetches).remove(fetch);
   }
@@ -80,14 +80,14 @@ final class Waiters {
    * Sets the last-caught-up time of each waiting follower that has the whole log to the time of its latest fetch. Must
    * be called before an append, because afterwards no follower has the whole log and the wait would count as lag.
    */
-  void beforeAppend() {
+  synchronized void beforeAppend() {
     for (DelayedFetch fetch : fetches) {
       fetch.recordWait(replica.leader());
     }
   }
 
   /** Completes the waiting fetches after a short delay, so that the followers learn a new removal horizon. */
-  void wakeFetchesSoon() {
+  synchronized void wakeFetchesSoon() {
     fetches.forEach(DelayedFetch::wakeSoon);
   }
 
@@ -95,24 +95,24 @@ final class Waiters {
     return isolation == Isolation.READ_COMMITTED ? stable : uncommitted;
   }
 
-  void add(DelayedRead read) {
+  synchronized void add(DelayedRead read) {
     consumers(read.isolation()).reads.add(read);
   }
 
-  void remove(DelayedRead read) {
+  synchronized void remove(DelayedRead read) {
     consumers(read.isolation()).reads.remove(read);
   }
 
-  void add(DelayedPoll waiting) {
+  synchronized void add(DelayedPoll waiting) {
     consumers(waiting.isolation()).polls.add(waiting);
   }
 
-  void remove(DelayedPoll waiting) {
+  synchronized void remove(DelayedPoll waiting) {
     consumers(waiting.isolation()).polls.remove(waiting);
   }
 
   /** Completes the operations that are satisfied after a change to the log, the high watermark or the role. */
-  void settle(long newLogStartOffset, long newLogEndOffset, long lastStableOffset) {
+  synchronized void settle(long newLogStartOffset, long newLogEndOffset, long lastStableOffset) {
     settle(leaderAcks);
     settle(allAcks);
     settleDeletions();
@@ -188,7 +188,7 @@ final class Waiters {
    * Completes all delayed operations. Appends and deletions fail with an unknown outcome, and consumers and followers
    * must find the new leader.
    */
-  void abandon(String message) {
+  synchronized void abandon(String message) {
     AppendOutcome.Failed unknown = new AppendOutcome.Failed(ErrorCode.INDETERMINATE, message);
     leaderAcks.forEach(produce -> completeAfterUnlock(produce, unknown));
     allAcks.forEach(produce -> completeAfterUnlock(produce, unknown));
@@ -202,8 +202,14 @@ final class Waiters {
     releaseConsumers("the leadership ended");
   }
 
+  /** Like {@link #abandon}, while a hung disk may block the holder of the lock. Returns the completions. */
+  synchronized List<Runnable> abandonWithoutLock() {
+    abandon("the leadership ended before the records were acknowledged, while the leader's disk was hung");
+    return takeCompletions();
+  }
+
   /** Ends the waits of all consumers, which must find another replica. */
-  void releaseConsumers(String reason) {
+  synchronized void releaseConsumers(String reason) {
     ReadOutcome.Failed moved = new ReadOutcome.Failed(ErrorCode.NOT_LEADER, reason);
     for (Consumers consumers : List.of(stable, uncommitted)) {
       consumers.reads.forEach(read -> completeAfterUnlock(() -> read.complete(moved)));
@@ -232,7 +238,7 @@ final class Waiters {
   }
 
   /** Removes and returns the collected completions. The caller must run them without holding the lock. */
-  List<Runnable> takeCompletions() {
+  synchronized List<Runnable> takeCompletions() {
     List<Runnable> taken = completions;
     completions = List.of();
     return taken;

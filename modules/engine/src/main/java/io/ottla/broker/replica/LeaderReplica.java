@@ -10,6 +10,7 @@ import io.ottla.broker.replica.FetchDecision.Serve;
 import io.ottla.broker.replica.port.BrokerStates;
 import io.ottla.broker.replica.port.ReplicaAlarms.Kind;
 import io.ottla.common.error.ErrorCode;
+import io.ottla.common.metadata.Degradation;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -337,7 +338,9 @@ public non-sealed class LeaderReplica implements ReplicaRole {
     next.removeIf(member -> member != context.brokerId() && lags(member, nowMs));
     if (next.size() == now.committed().size() && !view.recovering()) {
       for (int replica : view.state().replicas()) {
-        if (!next.contains(replica) && mayJoin(replica, brokers)) {
+        boolean staysOut =
+            brokers.isAvoided(replica) && Degradation.isDispensable(replica, next, view.state(), view.minIsr());
+        if (!next.contains(replica) && !staysOut && mayJoin(replica, brokers)) {
           next.add(replica);
         }
       }

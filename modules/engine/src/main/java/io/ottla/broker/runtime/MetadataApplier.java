@@ -83,7 +83,7 @@ public final class MetadataApplier implements MetadataListener {
     this.tasks = tasks;
   }
 
-  MetadataImage image() {
+  public MetadataImage image() {
     return image;
   }
 

@@ -346,6 +346,11 @@ public final class ReplicaManager implements PartitionService, BrokerStates, Aut
   }
 
   @Override
+  public boolean isAvoided(int brokerId) {
+    return metadata.image().isAvoided(brokerId);
+  }
+
+  @Override
   public boolean isFetching(int followerId) {
     return fetchHandler.isFetching(followerId);
   }
@@ -409,6 +414,11 @@ public final class ReplicaManager implements PartitionService, BrokerStates, Aut
     SortedMap<String, Boolean> online = new TreeMap<>();
     dirs.forEach(dir -> online.put(dir.name(), dir.isOnline()));
     return online;
+  }
+
+  /** Returns the paths of the online log directories that are hung. */
+  public List<String> hungDirectories() {
+    return dirs.stream().filter(dir -> dir.isOnline() && dir.isHung()).map(LogDir::name).toList();
   }
 
   /** Returns the log directories with the sizes of their replicas. Takes no replica's lock. */

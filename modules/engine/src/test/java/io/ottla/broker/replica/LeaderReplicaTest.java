@@ -424,4 +424,18 @@ class LeaderReplicaTest {
     assertThat(leader.advanceRemovalHorizon(5_001, 5_000)).isTrue();
     assertThat(own.log.removalHorizon()).as("what is durable in the ISR").isEqualTo(8);
   }
+
+  @Test
+  void aDegradedFollowerJoinsOnlyAnIsrThatNeedsIt() {
+    ReplicaFixture partition = new ReplicaFixture(true);
+    partition.degraded.add(3);
+    LeaderReplica leader = partition.lead(1, 1, 1, 2);
+    partition.fetched(leader, 3, 0, 0);
+    assertThat(leader.propose(partition.brokers, 0)).isEmpty();
+
+    partition.lead(1, 2, 1);
+
+    assertThat(leader.propose(partition.brokers, 0).orElseThrow().newIsr()).extracting(IsrProposal.Member::brokerId)
+        .containsExactly(1, 3);
+  }
 }

@@ -16,6 +16,7 @@ final class ReplicaFixture {
   final FakeReplicaLog log = new FakeReplicaLog(new UUID(1, 1));
   final List<String> alarms = new ArrayList<>();
   final Set<Integer> inactive = new HashSet<>();
+  final Set<Integer> degraded = new HashSet<>();
   final BrokerStates brokers = new BrokerStates() {
     @Override
     public long brokerEpoch(int brokerId) {
@@ -25,6 +26,11 @@ final class ReplicaFixture {
     @Override
     public boolean active(int brokerId) {
       return !inactive.contains(brokerId);
+    }
+
+    @Override
+    public boolean isAvoided(int brokerId) {
+      return degraded.contains(brokerId);
     }
   };
   final PartitionReplica replica;

@@ -1,17 +1,20 @@
 package io.ottla.broker.runtime;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
 import io.ottla.broker.catalog.MetadataLog;
 import io.ottla.broker.log.MemoryDisk;
 import io.ottla.broker.partition.AppendOutcome;
 import io.ottla.broker.partition.Isolation;
+import io.ottla.broker.partition.Leadership;
 import io.ottla.broker.partition.OffsetSpec;
 import io.ottla.broker.partition.ReadOutcome;
 import io.ottla.broker.storage.FaultyLogDirectory;
 import io.ottla.common.disk.DirectoryIo;
 import io.ottla.common.error.ErrorCode;
+import io.ottla.common.error.OttlaException;
 import io.ottla.common.fault.NodeFaults;
 import io.ottla.common.fault.StorageFaults;
 import io.ottla.common.id.TopicIdPartition;
@@ -31,6 +34,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Arrays;
 import java.util.List;
+import java.util.Objects;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
@@ -151,6 +155,33 @@ class HungDiskTest {
     assertThat(writes).isNotEmpty().noneMatch(CompletableFuture::isDone);
     faults.storage(StorageFaults.NONE);
     writes.forEach(write -> assertThat(write.join()).isInstanceOf(AppendOutcome.Ok.class));
+  }
+
+  @Test
+  void aNewLeaderEndsTheWaitsAndTheCoordinatorsWriteWhileTheDiskIsStillHung() {
+    createTopic(1, 1, 2);
+    TopicIdPartition id = in(first).getFirst();
+    Leadership leadership = Objects.requireNonNull(broker(1).leadership(id));
+    CompletableFuture<Boolean> commit = leadership.committed(100);
+    hang(1);
+    BatchBuilder batch = new BatchBuilder(100);
+    batch.add(System.currentTimeMillis(), null, new byte[1], List.of());
+    CompletableFuture<Long> write =
+        CompletableFuture.supplyAsync(() -> leadership.append(batch.build()), Thread::startVirtualThread);
+    letTheStallGrowLong();
+    assertThat(commit).isNotDone();
+
+    log.change(topic, id.partition(), List.of(2), 2);
+    applyMetadata();
+
+    assertThat(commit.join()).isFalse();
+    assertThatThrownBy(write::join).cause().isInstanceOfSatisfying(OttlaException.class,
+        failure -> assertThat(failure.code()).isEqualTo(ErrorCode.INDETERMINATE));
+    assertThat(leadership.committed(1).join()).isFalse();
+    assertThat(leadership.highWatermark()).isZero();
+    assertThat(broker(1).leadership(id)).isNull();
+    assertThat(broker(1).counts().leaders()).isEqualTo(2 * WRITERS - 1);
+    assertThat(broker(1).hungDirectories()).hasSize(1);
   }
 
   @Test

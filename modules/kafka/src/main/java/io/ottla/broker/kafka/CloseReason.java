@@ -26,6 +26,7 @@ enum CloseReason {
   PRODUCE_EXPIRED("raise the user's quota, or configure the producer to send smaller requests"),
   DELAYED_COMMIT(""),
   METADATA_FAILED("check the broker's connection to the controllers, and its heap size"),
+  DISK_HUNG("check the broker's disks"),
   INTERNAL_ERROR("report this as a bug");
   // @formatter:on
 

@@ -64,6 +64,9 @@ public final class KafkaServer {
   private final List<ServerSocket> sockets = new CopyOnWriteArrayList<>();
   private final ScheduledExecutorService timer = NodeThreads.timer("ottla-kafka-deadlines");
   private volatile boolean stopping;
+  private volatile BooleanSupplier abandoned = () -> false;
+  /** Accessed only by the timer. */
+  private boolean wasAbandoned;
 
   /** @param brokerStarted whether the broker's metadata is recent enough to serve clients */
   public KafkaServer(NodeConfig config, List<KafkaApi.Family> families, Security security, Resources resources,
@@ -88,6 +91,14 @@ public final class KafkaServer {
       long bytes = ClientCapacity.bytesPerKafkaConnection(listener.tls() != null);
       resources.memory().reserveForConnections(() -> open.get() * bytes);
     }
+  }
+
+  /**
+   * Closes all connections whenever a disk of a degraded broker starts to hang. A request that is blocked in a system
+   * call delays all later responses of its connection, and a disconnect makes the client refresh its metadata.
+   */
+  public void disconnectWhen(BooleanSupplier hungDiskAbandoned) {
+    abandoned = hungDiskAbandoned;
   }
 
   /** Binds the listeners and starts to accept connections. */
@@ -172,6 +183,11 @@ public final class KafkaServer {
     long nowMs = services.clock().millis();
     boolean memoryIsScarce = services.memory().pollScarcity();
     connections.forEach(connection -> connection.checkDeadlines(nowMs, memoryIsScarce));
+    boolean before = wasAbandoned;
+    wasAbandoned = abandoned.getAsBoolean();
+    if (wasAbandoned && !before) {
+      connections.forEach(connection -> connection.close(CloseReason.DISK_HUNG.because("a log directory is hung")));
+    }
   }
 
   KafkaServices services() {

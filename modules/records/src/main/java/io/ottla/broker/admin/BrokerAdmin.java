@@ -2,6 +2,8 @@ package io.ottla.broker.admin;
 
 import io.ottla.common.error.ErrorCode;
 import io.ottla.common.metadata.BrokerRegistration;
+import io.ottla.common.metadata.Degradation;
+import io.ottla.common.metadata.MetadataImage;
 import io.ottla.common.metadata.MetadataLevel;
 import io.ottla.common.security.AclOperation;
 import io.ottla.common.wire.admin.DecommissionBrokerRequest;
@@ -9,6 +11,7 @@ import io.ottla.common.wire.admin.UnregisterBrokerRequest;
 import io.ottla.common.wire.admin.UpdateFeaturesRequest;
 import io.ottla.common.wire.admin.UpdateFeaturesResponse;
 import java.util.List;
+import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /** Admin operations on brokers and on the metadata version. Any authenticated caller may list brokers. */
@@ -47,6 +50,13 @@ public final class BrokerAdmin {
     cluster.requireOnCluster(AclOperation.DESCRIBE);
     cluster.requireLatest();
     return BrokerLoad.restartCosts(cluster.image(), describe(id).brokerId());
+  }
+
+  /** Returns a sentence that names the degraded broker and the cause, if such a broker is in service. */
+  public Optional<String> degradation() {
+    cluster.requireOnCluster(AclOperation.DESCRIBE);
+    MetadataImage image = cluster.image();
+    return Degradation.of(image).filter(verdict -> image.isActive(verdict.brokerId())).map(Degradation::message);
   }
 
   /** Removes a broker that has stopped and holds no replicas. */

@@ -1,6 +1,7 @@
 package io.ottla.broker.admin;
 
 import io.ottla.common.metadata.BrokerRegistration;
+import io.ottla.common.metadata.Degradation;
 import io.ottla.common.metadata.MetadataImage;
 import io.ottla.common.metadata.PartitionState;
 import io.ottla.common.metadata.TopicImage;
@@ -8,13 +9,16 @@ import io.ottla.common.metadata.TopicShares;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
+import org.jspecify.annotations.Nullable;
 
 /**
  * A broker's replica counts and the effects of restarting or removing it, computed only from a metadata image.
  *
  * @param replicas the number of replicas that the broker holds or is about to hold
+ * @param degraded why the broker is degraded, or null
  */
-public record BrokerLoad(BrokerRegistration broker, boolean decommissioning, int replicas, int leaders, int inSync) {
+public record BrokerLoad(BrokerRegistration broker, boolean decommissioning, int replicas, int leaders, int inSync,
+    @Nullable String degraded) {
   /** The maximum number of partitions listed in a decommissioning report or a restart check. */
   public static final int MAX_LISTED = 50;
 
@@ -42,7 +46,8 @@ public record BrokerLoad(BrokerRegistration broker, boolean decommissioning, int
       leaders += share.led();
       inSync += share.inSync();
     }
-    return new BrokerLoad(broker, image.isDecommissioning(broker.brokerId()), replicas, leaders, inSync);
+    return new BrokerLoad(broker, image.isDecommissioning(broker.brokerId()), replicas, leaders, inSync,
+        Degradation.reasonOf(image, broker.brokerId()));
   }
 
   static Decommission decommission(MetadataImage image, BrokerRegistration broker) {
@@ -73,7 +78,9 @@ public record BrokerLoad(BrokerRegistration broker, boolean decommissioning, int
       for (int number = 0; topic.shares().of(brokerId).inSync() > 0 && number < topic.partitions().size(); number++) {
         PartitionState state = topic.partitions().get(number);
         int minIsr = image.effectiveMinIsr(topic, state);
-        int left = (int) state.isr().stream().filter(id -> id != brokerId && image.isActive(id)).count();
+        // A degraded broker may be unable to write, so a restart must not depend on it.
+        int left = (int) state.isr().stream().filter(id -> id != brokerId && image.isActive(id) && !image.isAvoided(id))
+            .count();
         if (state.isr().contains(brokerId) && left < minIsr) {
           int atBest = state.countedReplicas() - 1;
           boolean avoidable = atBest >= minIsr || (atBest == 0) != (left == 0);

@@ -192,7 +192,7 @@ public final class CoordinatorRuntime<C extends Coordinator> implements AutoClos
    */
   public C coordinator(int partition) {
     PartitionSlot<C> slot = slots.get(partition);
-    if (slot == null) {
+    if (slot == null || (slot.state() == State.LOADING && !topic.isAssigned(partition))) { // a load can hang
       throw StatePartition.notCoordinator();
     }
     return switch (slot.state()) {

@@ -11,6 +11,11 @@ public interface BrokerStates {
   /** Returns whether a broker is registered, unfenced and not shutting down. */
   boolean active(int brokerId);
 
+  /** Returns whether the cluster routes around a broker because it is degraded. */
+  default boolean isAvoided(int brokerId) {
+    return false;
+  }
+
   /** Returns whether a follower's fetch requests currently reach this broker, and do not decline consumers. */
   default boolean isFetching(int followerId) {
     return true;

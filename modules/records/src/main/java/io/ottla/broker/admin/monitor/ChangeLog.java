@@ -3,6 +3,7 @@ package io.ottla.broker.admin.monitor;
 import io.ottla.broker.catalog.MetadataListener;
 import io.ottla.common.id.TopicIdPartition;
 import io.ottla.common.metadata.ConfigResource;
+import io.ottla.common.metadata.Degradation;
 import io.ottla.common.metadata.MetadataDelta;
 import io.ottla.common.metadata.MetadataImage;
 import java.util.ArrayDeque;
@@ -56,10 +57,13 @@ public final class ChangeLog implements MetadataListener {
   private static List<ClusterEvent> eventsOf(MetadataDelta delta) {
     MetadataImage image = delta.image();
     Set<ClusterEvent> found = new LinkedHashSet<>();
-    for (int id : delta.changedBrokers()) {
-      ServiceState state = ServiceState.of(image, id);
-      if (state != ServiceState.of(delta.before(), id)) {
-        found.add(new ClusterEvent.BrokerChanged(id, state));
+    Set<Integer> brokers = new LinkedHashSet<>(delta.changedBrokers());
+    Degradation.of(delta.before()).ifPresent(verdict -> brokers.add(verdict.brokerId()));
+    Degradation.of(image).ifPresent(verdict -> brokers.add(verdict.brokerId()));
+    for (int id : brokers) {
+      ClusterEvent.BrokerChanged now = ClusterEvent.BrokerChanged.of(image, id);
+      if (!now.equals(ClusterEvent.BrokerChanged.of(delta.before(), id))) {
+        found.add(now);
       }
     }
     delta.deletedTopics().values().forEach(topic -> found.add(new ClusterEvent.TopicChanged(topic.name(), true)));

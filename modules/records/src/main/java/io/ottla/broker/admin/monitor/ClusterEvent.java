@@ -1,5 +1,8 @@
 package io.ottla.broker.admin.monitor;
 
+import com.fasterxml.jackson.annotation.JsonInclude;
+import io.ottla.common.metadata.Degradation;
+import io.ottla.common.metadata.MetadataImage;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
@@ -12,7 +15,12 @@ public sealed interface ClusterEvent permits ClusterEvent.TopicChanged, Partitio
   /** The topic of an ordered queue or subscription has got more partitions, so a key's records can be reordered. */
   record KeysRemapped(String topic, String queue) implements ClusterEvent {}
 
-  record BrokerChanged(int brokerId, ServiceState state) implements ClusterEvent {}
+  record BrokerChanged(int brokerId, ServiceState state,
+      @JsonInclude(JsonInclude.Include.NON_NULL) @Nullable String degradedReason) implements ClusterEvent {
+    static BrokerChanged of(MetadataImage image, int brokerId) {
+      return new BrokerChanged(brokerId, ServiceState.of(image, brokerId), Degradation.reasonOf(image, brokerId));
+    }
+  }
 
   /**
    * The term, the leader or the set of responding controllers has changed.

@@ -41,7 +41,7 @@ public final class ClusterMonitor {
       @Nullable String rack, long epoch, int leaders, int replicas, boolean reachable, @Nullable Long logBytes,
       @Nullable Long diskTotalBytes, @Nullable Long diskUsableBytes, @Nullable Long heapUsedBytes,
       @Nullable Long heapMaxBytes, @Nullable Long keptLogs, @Nullable String version,
-      Map<String, String> kafkaListeners) {}
+      Map<String, String> kafkaListeners, @Nullable String degradedReason) {}
 
   public ClusterMonitor(AuthorizedAdmin cluster, NodeQueries nodes) {
     this.cluster = cluster;
@@ -94,6 +94,6 @@ public final class ClusterMonitor {
         measured.map(UsageResponse::diskUsableBytes).orElse(null),
         usage.map(UsageResponse::heapUsedBytes).orElse(null), usage.map(UsageResponse::heapMaxBytes).orElse(null),
         usage.map(UsageResponse::keptLogs).orElse(null), usage.map(UsageResponse::version).orElse(null),
-        kafkaListeners(Stream.of(broker)));
+        kafkaListeners(Stream.of(broker)), load.degraded());
   }
 }

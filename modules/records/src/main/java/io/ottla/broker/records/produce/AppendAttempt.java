@@ -74,10 +74,11 @@ final class AppendAttempt<O> {
 
   /**
    * Fails the attempt if it has timed out, or if the batch is idempotent and the leader epoch has changed. The old
-   * leader may be stalled and not respond for a long time.
+   * leader may be stalled and not respond for a long time. Other batches wait for it, unless it is degraded.
    */
   void check(long nowMs) {
-    if (idempotent && nowMs - sentMs >= OLD_LEADER_GRACE_MS && leaderEpoch(router.image()) != leaderEpoch(sentUnder)) {
+    if (nowMs - sentMs >= OLD_LEADER_GRACE_MS && leaderEpoch(router.image()) != leaderEpoch(sentUnder)
+        && (idempotent || wasSentToDegradedBroker())) {
       fail(ErrorCode.INDETERMINATE, "The leader changed before it responded; the records may have been written.");
     } else if (nowMs >= untilMs + LeaderRouter.RESPONSE_GRACE_MS) {
       fail(ErrorCode.REQUEST_TIMED_OUT, "The leader did not respond in time; the records may have been written.");
@@ -89,6 +90,11 @@ final class AppendAttempt<O> {
    */
   boolean confirmLeader() {
     return router.catchUp() && leaderEpoch(router.image()) == leaderEpoch(sentUnder);
+  }
+
+  private boolean wasSentToDegradedBroker() {
+    return sentUnder.partition(partition.topicId(), partition.partition())
+        .filter(state -> router.image().isAvoided(state.leader())).isPresent();
   }
 
   private int leaderEpoch(MetadataImage image) {

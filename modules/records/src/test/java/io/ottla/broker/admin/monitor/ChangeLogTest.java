@@ -52,8 +52,9 @@ class ChangeLogTest {
 
   @Test
   void anEntryHasOneEventForEachSubjectThatItChanges() {
-    assertThat(changes.between(0, 2)).containsExactly(new Change(1, List.of(new BrokerChanged(1, ServiceState.FENCED))),
-        new Change(2, List.of(new BrokerChanged(1, ServiceState.ACTIVE))));
+    assertThat(changes.between(0, 2)).containsExactly(
+        new Change(1, List.of(new BrokerChanged(1, ServiceState.FENCED, null))),
+        new Change(2, List.of(new BrokerChanged(1, ServiceState.ACTIVE, null))));
     MetadataRecord setting = new MetadataRecord.ConfigRecord(ConfigResource.topic("t"), "retention.ms", "1000");
     List<MetadataRecord> records = creation(TOPIC, "t", 1);
     records.add(setting);
@@ -66,7 +67,7 @@ class ChangeLogTest {
         .containsExactly(new PartitionSummary("t", 0, null, 1, List.of(1), List.of(1)));
     assertThat(apply(List.of(new MetadataRecord.RemoveTopic(TOPIC)))).containsExactly(new TopicChanged("t", true));
     assertThat(apply(List.of(MetadataRecord.BrokerChange.shuttingDown(1, 1))))
-        .containsExactly(new BrokerChanged(1, ServiceState.SHUTTING_DOWN));
+        .containsExactly(new BrokerChanged(1, ServiceState.SHUTTING_DOWN, null));
     assertThat(apply(List.of())).isEmpty();
   }
 

@@ -46,19 +46,20 @@ public final class MaintenanceController {
     List<Cost> listed = costs.stream().limit(BrokerLoad.MAX_LISTED).map(one -> new Cost(one.topic(), one.partition(),
         one.inSync() == 0 ? Loss.LEADER : Loss.MIN_ISR, one.avoidable(), one.inSync(), one.minIsr())).toList();
     return new RestartCheckResource("KafkaBrokerRestartCheck", metadata(at, id, "/restart-check"), at.clusterId(), id,
-        avoidable == 0, avoidable, costs.size() - avoidable, listed);
+        avoidable == 0, avoidable, costs.size() - avoidable, listed, brokers.degradation().orElse(null));
   }
 
   @ApiDoc(example = """
       {'kind':'KafkaBrokerRestartCheck','metadata':{'self':'/brokers/102/restart-check',
       'resource_name':'/broker=102/restart-check'},'cluster_id':'c1','broker_id':102,'is_safe':false,
       'avoidable_count':1,'unavoidable_count':0,'partitions':[{'topic_name':'orders','partition_id':0,
-      'loss':'MIN_ISR','is_avoidable':true,'replicas_in_sync':1,'min_isr':2}]}""")
+      'loss':'MIN_ISR','is_avoidable':true,'replicas_in_sync':1,'min_isr':2}],'degraded':null}""")
   record RestartCheckResource(String kind, Metadata metadata, String clusterId, int brokerId,
       @Schema(description = "Whether the broker can be restarted now without an avoidable loss.") boolean isSafe,
       @Schema(description = "Partitions that should wait until more replicas are in sync.") int avoidableCount,
       @Schema(description = "Partitions that have too few replicas to lose one at any time.") int unavoidableCount,
-      @Schema(description = "The first affected partitions, with avoidable losses first.") List<Cost> partitions) {}
+      @Schema(description = "The first affected partitions, with avoidable losses first.") List<Cost> partitions,
+      @Schema(description = "Names a degraded broker and the cause, or is null.") @Nullable String degraded) {}
 
   record Cost(String topicName, int partitionId, Loss loss, boolean isAvoidable,
       @Schema(description = "The in-sync replicas that would remain.") int replicasInSync,

@@ -70,12 +70,14 @@ public final class BalanceController {
       String message) {}
 
   record BalanceObstacle(@Schema(description = """
-      `TOO_MANY_FENCED` and `QUORUM_RECOVERY` stop all moves. `BROKER_RESTARTING`, `DECOMMISSIONING`, `SIZES_UNKNOWN` \
+      `TOO_MANY_FENCED` and `QUORUM_RECOVERY` stop all moves. `BROKER_RESTARTING`, `BROKER_DEGRADED`, \
+      `DECOMMISSIONING`, `SIZES_UNKNOWN` \
       and `BROKERS_CHANGED` delay balancing. `NO_LEADER`, `NO_TARGET`, `FULL_DISK` and `UNEVEN` remain after the plan. \
       Later versions may add reasons.""") String reason, String message) {}
 
   record BalanceBroker(int brokerId, @Nullable String rack,
-      @Schema(description = "`IN_SERVICE`, `RESTARTING`, `LOST` or `DECOMMISSIONING`.") String state, int replicas,
+      @Schema(description = "`IN_SERVICE`, `DEGRADED`, `RESTARTING`, `LOST` or `DECOMMISSIONING`.") String state,
+      int replicas,
       int plannedReplicas,
       @Schema(description = "Null until the broker has reported its disk usage.") @Nullable Integer diskPercent,
       @Nullable Integer plannedDiskPercent) {}
