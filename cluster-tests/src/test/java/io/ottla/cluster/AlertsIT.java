@@ -145,6 +145,17 @@ class AlertsIT {
   }
 
   @Test
+  void oneDiskIsMuchSlowerThanTheOthers() {
+    AlertWatch watch = watch(holds("BrokerDegraded"));
+    try {
+      cluster.internal().storageFaults(broker, new StorageFaults(false, 0, 700, false, false));
+      watch.await();
+    } finally {
+      setStorageFaults(StorageFaults.NONE);
+    }
+  }
+
+  @Test
   void aDirectoryVanishes() throws IOException {
     AlertWatch watch = watch(holds("LogDirOffline"));
     Path moved = Files.move(broker.data().resolve(DATA), broker.data().resolve("gone"));
