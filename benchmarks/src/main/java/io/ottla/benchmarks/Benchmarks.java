@@ -82,6 +82,7 @@ public final class Benchmarks implements Callable<Integer> {
           origin);
     }
     lab.stopClusters();
+    lab.printVerdicts();
     return failed.isEmpty() ? 0 : 1;
   }
 
@@ -120,6 +121,9 @@ public final class Benchmarks implements Callable<Integer> {
         Manual manual = new Manual(root);
         manual.write(workload.name(),
             options.flushDelays().isEmpty() ? section : manual.merged(workload.name(), section));
+        if (table.plot().isPresent()) {
+          manual.writePlot(workload.name(), table.plot().get());
+        }
       }
       System.err.printf(Locale.ROOT, "Finished %s in %.0f s%n", workload.name(), Wait.secondsSince(start));
     } catch (Exception e) {

@@ -1,5 +1,6 @@
 package io.ottla.benchmarks;
 
+import io.ottla.benchmarks.degraded.DegradedBrokers;
 import io.ottla.benchmarks.disks.BrokerRestarts;
 import io.ottla.benchmarks.disks.ManyProducers;
 import io.ottla.benchmarks.features.HttpReads;
@@ -50,6 +51,7 @@ record Workload(String name, String description, Kind kind, Measurement measurem
       disk("trickle", "The flushes for 100 B/s to each of 1,000 partitions", ManyProducers::trickle),
       disk("failover-1000", "A failover and two starts with 1,000 written partitions", BrokerRestarts::measure),
       disk("producers-tls", "Twelve producers on 96 partitions with TLS; needs openssl", ManyProducers::tls),
+      compared("degraded", "The latency while a broker is slow, hung or unreachable", DegradedBrokers::measure),
       alone("tiered", "Uploads and cold reads; needs SeaweedFS (weed) on the PATH", TieredStorage::measure),
       alone("tiered-history", "The cost of a tenfold history; needs SeaweedFS too", TieredStorage::history));
 

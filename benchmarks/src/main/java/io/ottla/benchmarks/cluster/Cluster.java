@@ -54,6 +54,9 @@ public abstract class Cluster implements AutoCloseable {
 
   abstract Path nodeData(int nodeId);
 
+  /** Returns the port at which other nodes reach a broker. */
+  public abstract int internalPort(int brokerId);
+
   /** Waits until the cluster accepts produce requests. */
   public void awaitReady() throws Exception {
     Wait.until("all brokers of " + name + " are available",

@@ -18,10 +18,15 @@ import java.util.concurrent.Callable;
 public final class FlushControl {
   private static final int DELAY_MS = 0;
   private static final int FLUSHES = 8;
-  private static final int BYTES = 16;
+  private static final int HUNG = 16;
+  private static final int RELAYED_PORT = 24;
+  private static final int RELAY_PORT = 32;
+  private static final int BYTES = 40;
 
   private final Path library;
   private final Map<Integer, ByteBuffer> nodes = new HashMap<>();
+  private int relayedPort;
+  private int relayPort;
 
   /** Compiles the library into an empty directory. */
   public FlushControl(Path directory) throws Exception {
@@ -40,6 +45,7 @@ public final class FlushControl {
       nodes.put(nodeId,
           shared.getChannel().map(FileChannel.MapMode.READ_WRITE, 0, BYTES).order(ByteOrder.nativeOrder()));
     }
+    node(nodeId).putLong(RELAYED_PORT, relayedPort).putLong(RELAY_PORT, relayPort);
     return List.of("env", "LD_PRELOAD=" + library, "FLUSH_CONTROL=" + file);
   }
 
@@ -57,6 +63,25 @@ public final class FlushControl {
   }
 
   public long count(int nodeId) {
-    return Objects.requireNonNull(nodes.get(nodeId)).getLong(FLUSHES);
+    return node(nodeId).getLong(FLUSHES);
+  }
+
+  public void delay(int nodeId, int milliseconds) {
+    node(nodeId).putLong(DELAY_MS, milliseconds);
+  }
+
+  /** Blocks or resumes a node's writes and flushes. */
+  public void hang(int nodeId, boolean hung) {
+    node(nodeId).putLong(HUNG, hung ? 1 : 0);
+  }
+
+  /** Sends the nodes' connections to a port through a relay. Call before the start. */
+  public void redirect(int port, int relay) {
+    relayedPort = port;
+    relayPort = relay;
+  }
+
+  private ByteBuffer node(int nodeId) {
+    return Objects.requireNonNull(nodes.get(nodeId));
   }
 }

@@ -126,4 +126,9 @@ public final class KafkaCluster extends Cluster {
     return new ProcessBuilder(command).redirectErrorStream(true)
         .redirectOutput(Redirect.appendTo(directory.resolve(nodeId + ".log").toFile())).start().toHandle();
   }
+
+  @Override
+  public int internalPort(int brokerId) {
+    return port(basePort, brokerId);
+  }
 }

@@ -102,4 +102,9 @@ public final class OttlaCluster extends Cluster {
   public void awaitReady(List<NodeSpec> nodes) throws InterruptedException {
     local.awaitReady(nodes, Wait.TIMEOUT, LocalCluster.Listener.SILENT);
   }
+
+  @Override
+  public int internalPort(int brokerId) {
+    return node(brokerId).internalPort();
+  }
 }

@@ -9,6 +9,7 @@ import io.ottla.benchmarks.cluster.Wait;
 import io.ottla.benchmarks.load.KafkaLoad;
 import io.ottla.cli.local.ClusterSpec;
 import java.io.IOException;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -28,7 +29,7 @@ import org.jspecify.annotations.Nullable;
 public final class Lab {
   private static final int RIVAL_PORT_OFFSET = 100;
   /** The heap of Kafka's start script. */
-  private static final List<String> LARGE_HEAP = List.of("-Xmx1g", "-Xms1g");
+  public static final List<String> LARGE_HEAP = List.of("-Xmx1g", "-Xms1g");
   private static final double QUIET_SAMPLE_SECONDS = 0.25;
   /** Two idle clusters use less than this share of one core. */
   private static final double QUIET_CPU = 0.6;
@@ -158,6 +159,20 @@ public final class Lab {
     ottla = null;
     rival = null;
     sides.clear();
+  }
+
+  /** Prints each degraded broker in the logs of the stopped clusters, because results would then lack one copy. */
+  public void printVerdicts() throws IOException {
+    List<String> verdicts = new ArrayList<>();
+    try (Stream<Path> files = Files.walk(data)) {
+      for (Path log : files.filter(file -> file.toString().endsWith(".log")).toList()) {
+        try (Stream<String> lines = Files.lines(log, StandardCharsets.ISO_8859_1)) {
+          lines.filter(line -> line.contains("event=broker_degraded")).forEach(verdicts::add);
+        }
+      }
+    }
+    System.err.println("Degraded brokers in this run: " + verdicts.size());
+    verdicts.forEach(System.err::println);
   }
 
   /** Starts a cluster, and runs the produce and fetch paths until the JIT compiler has compiled them. */

@@ -19,7 +19,7 @@ public record Manual(Path root) {
   private static final String CHART = "docs/reference/performance.svg";
   private static final String README = "README.md";
   /** The files that a run changes, relative to the checkout. */
-  public static final List<String> FILES = List.of(PAGE, CHART, README);
+  public static final List<String> FILES = List.of(PAGE, CHART, README, plotFile("degraded"));
   private static final String COMMAND = "Command: ";
 
   /** Returns a table with its origin, which names the build and the machine. */
@@ -72,6 +72,14 @@ public record Manual(Path root) {
     int ratio = Table.KAFKA_COLUMNS.size() - 1;
     return rows.stream().skip(1).filter(row -> !row.get(ratio).isEmpty()).map(row -> new Chart.Bar(
         row.getFirst().replaceFirst(" \\([^(]*\\)$", ""), Double.parseDouble(row.get(ratio).replace(",", ""))));
+  }
+
+  public void writePlot(String workload, String svg) throws IOException {
+    replace(plotFile(workload), svg);
+  }
+
+  private static String plotFile(String workload) {
+    return "docs/reference/" + workload + ".svg";
   }
 
   private Page read(String file) throws IOException {

@@ -2,8 +2,10 @@ package io.ottla.benchmarks.report;
 
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
 /** A Markdown table. */
 public final class Table {
@@ -12,6 +14,7 @@ public final class Table {
 
   private final List<String> header;
   private final List<List<String>> rows = new ArrayList<>();
+  private @Nullable String plot;
 
   public Table(String... header) {
     this.header = List.of(header);
@@ -41,6 +44,16 @@ public final class Table {
     double ratio = comparison.ratio();
     return row(Stream.concat(Stream.of(label, comparison.subject().summary(), comparison.baseline().summary(),
         Double.isFinite(ratio) ? Samples.format(ratio) : ""), Stream.of(moreCells)).toArray(String[]::new));
+  }
+
+  /** Attaches an SVG image, which the manual stores under the workload's name. */
+  public Table withPlot(String svg) {
+    plot = svg;
+    return this;
+  }
+
+  public Optional<String> plot() {
+    return Optional.ofNullable(plot);
   }
 
   public String markdown() {
