@@ -65,8 +65,7 @@ public final class KafkaServer {
   private final ScheduledExecutorService timer = NodeThreads.timer("ottla-kafka-deadlines");
   private volatile boolean stopping;
   private volatile BooleanSupplier abandoned = () -> false;
-  /** Accessed only by the timer. */
-  private boolean wasAbandoned;
+  private volatile boolean wasAbandoned;
 
   /** @param brokerStarted whether the broker's metadata is recent enough to serve clients */
   public KafkaServer(NodeConfig config, List<KafkaApi.Family> families, Security security, Resources resources,
@@ -186,7 +185,7 @@ public final class KafkaServer {
     boolean before = wasAbandoned;
     wasAbandoned = abandoned.getAsBoolean();
     if (wasAbandoned && !before) {
-      connections.forEach(connection -> connection.close(CloseReason.DISK_HUNG.because("a log directory is hung")));
+      List.copyOf(connections).forEach(one -> one.close(CloseReason.DISK_HUNG.because("a log directory is hung")));
     }
   }
 

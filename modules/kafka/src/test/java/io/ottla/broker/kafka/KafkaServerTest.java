@@ -443,4 +443,19 @@ class KafkaServerTest {
           .isInstanceOf(ConfigException.class).hasMessageStartingWith("kafka.api.max.versions=" + cap);
     }
   }
+
+  @Test
+  void aHungDiskDisconnectsTheClientsOnce() throws IOException {
+    try (TestClient client = server.connect()) {
+      client.call(apiVersions("before"), 3);
+      server.server.disconnectWhen(() -> true);
+      assertThatThrownBy(client::readFrame).isInstanceOf(IOException.class);
+    }
+    try (TestClient client = server.connect()) {
+      client.call(apiVersions("after"), 3);
+      server.server.checkDeadlines();
+      assertThat(client.call(apiVersions("after"), 3).errorCounts()).containsOnlyKeys(Errors.NONE);
+    }
+    assertThat(server.closed(CloseReason.DISK_HUNG)).isOne();
+  }
 }
