@@ -57,7 +57,7 @@ final class CoordinatedClients implements AutoCloseable {
     }
     queue = createQueue(gateway, nameAt(coordinator, InternalTopic.QUEUES, prefix));
     settings.put("transactional.id", nameAt(coordinator, InternalTopic.TRANSACTIONS, prefix));
-    settings.put("group.id", nameAt(coordinator, InternalTopic.OFFSETS, prefix));
+    settings.put("group.id", nameAt(coordinator, InternalTopic.OFFSETS, prefix + "-group"));
     settings.putAll(Map.of("isolation.level", "read_committed", "auto.offset.reset", "earliest"));
     producer = new KafkaProducer<>(settings, new StringSerializer(), new StringSerializer());
     producer.initTransactions();
