@@ -3,6 +3,7 @@
 #   cluster-tests/kafka-clients/install.sh [PACKAGE...]
 # Without arguments, it installs every package:
 #   kafka, java-2.1, java-2.8, mirror-maker, spring   need Maven
+#   kafka-2.1                                         needs Maven; an old broker with ZooKeeper
 #   kafkajs, registry-js                              need npm; the second has two schema registry clients
 #   python                                            needs micromamba; contains confluent-kafka and kafka-python
 #   kcat, sarama                                      install Debian packages system-wide if they are missing
@@ -30,7 +31,7 @@ apt_install() {
 # Usage: install_package PACKAGE DIRECTORY
 install_package() {
   case $1 in
-    kafka | java-2.1 | java-2.8 | mirror-maker | spring)
+    kafka | kafka-2.1 | java-2.1 | java-2.8 | mirror-maker | spring)
       need mvn
       MAVEN_OPTS="-XX:TieredStopAtLevel=1 -XX:+UseSerialGC ${MAVEN_OPTS:-}" mvn -q -B -f "$sources/pom.xml" -P "$1" \
         org.apache.maven.plugins:maven-dependency-plugin:3.8.1:copy-dependencies -DoutputDirectory="$2"
@@ -65,14 +66,14 @@ install_package() {
 # Prints a checksum of the files that define a package.
 fingerprint() {
   case $1 in
-    kafka | java-2.1 | java-2.8 | mirror-maker | spring) cksum <"$sources/pom.xml" ;;
+    kafka | kafka-2.1 | java-2.1 | java-2.8 | mirror-maker | spring) cksum <"$sources/pom.xml" ;;
     sarama) cksum <"$sources/sarama_client.go" ;;
     kafkajs | registry-js | python | kcat) cksum <"$script" ;;
     *) say "there is no package named $1; the top of $script lists the packages" && return 2 ;;
   esac
 }
 
-if [ $# -eq 0 ]; then set -- kafka java-2.1 java-2.8 mirror-maker spring kafkajs registry-js python kcat sarama; fi
+if [ $# -eq 0 ]; then set -- kafka kafka-2.1 java-2.1 java-2.8 mirror-maker spring kafkajs registry-js python kcat sarama; fi
 status=0
 for package; do
   expected=$(fingerprint "$package")

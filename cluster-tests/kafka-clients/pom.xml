@@ -42,6 +42,14 @@
       </dependencies>
     </profile>
     <profile>
+      <!-- The oldest broker that a mirror supports. Its own ZooKeeper 3.4 does not run on Java 14 or newer. -->
+      <id>kafka-2.1</id>
+      <dependencies>
+        <dependency><groupId>org.apache.kafka</groupId><artifactId>kafka_2.12</artifactId><version>2.1.1</version></dependency>
+        <dependency><groupId>org.apache.zookeeper</groupId><artifactId>zookeeper</artifactId><version>3.5.9</version></dependency>
+      </dependencies>
+    </profile>
+    <profile>
       <id>mirror-maker</id>
       <dependencies>
         <dependency><groupId>org.apache.kafka</groupId><artifactId>connect-mirror</artifactId><version>4.3.2</version></dependency>

@@ -10,6 +10,7 @@ import io.ottla.broker.mirror.source.SourceMetadata;
 import io.ottla.common.error.ErrorCode;
 import io.ottla.common.error.OttlaException;
 import io.ottla.common.metadata.MetadataImage;
+import io.ottla.common.metadata.TopicImage;
 import io.ottla.common.metadata.mirror.Mirror;
 import io.ottla.common.metadata.mirror.MirrorTopic;
 import io.ottla.common.wire.admin.MirrorRequest;
@@ -122,10 +123,16 @@ final class Synchronizer {
         .filter(BrokerStatus.Partition::diverged).map(BrokerStatus.Partition::topicId).collect(Collectors.toSet()));
     readPromoted(source, synced.metadata(), known);
     Map<String, GroupSync.Target> targets = new HashMap<>();
-    synced.verified().forEach(topic -> targets.put(topic.topic(), new GroupSync.Target(topic.topicId(), number -> {
-      BrokerStatus.Partition partition = progress.partition(topic.topicId(), number);
-      return partition == null ? null : partition.endOffset();
-    })));
+    for (MirrorTopic topic : synced.verified()) {
+      int partitions = TopicImage.partitionCount(image.topic(topic.topicId()).orElse(null));
+      // Without topic ids, only the records show that the offsets belong to the same topic.
+      if (topic.sourceTopicId() != null || progress.isChecked(topic.topicId(), partitions, PERIOD_MS)) {
+        targets.put(topic.topic(), new GroupSync.Target(topic.topicId(), number -> {
+          BrokerStatus.Partition partition = progress.partition(topic.topicId(), number);
+          return partition == null ? null : partition.endOffset();
+        }));
+      }
+    }
     GroupSync.Result copied;
     try {
       copied = groups.run(source, mirror, synced.metadata().brokers(), targets, false);

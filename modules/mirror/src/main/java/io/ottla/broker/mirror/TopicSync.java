@@ -73,8 +73,9 @@ final class TopicSync {
         .forEach(name -> (image.topic(name).isPresent() ? result.conflicts() : missing).add(name));
     Source.Settings settings = source
         .settings(Stream.concat(result.verified().stream().map(MirrorTopic::topic), missing.stream()).toList());
+    TopicIdentities identities = new TopicIdentities(services, source);
     for (MirrorTopic topic : result.verified()) {
-      attempt(topic.topic(), result, () -> update(source, topic, settings, result));
+      attempt(topic.topic(), result, () -> update(identities, topic, settings, result));
     }
     for (String name : missing) {
       attempt(name, result, () -> create(mirror, metadata.require(name), settings, result));
@@ -134,10 +135,11 @@ final class TopicSync {
         services.view().recordTimeMs()));
   }
 
-  private void update(Source source, MirrorTopic topic, Source.Settings settings, Result result) {
+  private void update(TopicIdentities identities, MirrorTopic topic, Source.Settings settings, Result result) {
     MetadataImage image = services.view().image();
     SourceMetadata.Topic original = result.metadata().require(topic);
     if (original.partitions() > TopicImage.partitionCount(image.topic(topic.topicId()).orElse(null))) {
+      identities.require(topic);
       sync(topic, original, original.partitions(), Map.of());
     }
     SettingChanges wanted = SettingChanges.of(settingsOf(topic.topic(), settings),
@@ -147,8 +149,7 @@ final class TopicSync {
     if (wanted.values().isEmpty() && (topic.sourceTopicId() != null || original.id() == null)) {
       return;
     }
-    // Settings are read by name, and those of a re-created topic could compact this one.
-    var _ = source.metadata(List.of(topic.topic())).require(topic);
+    identities.require(topic);
     if (rejectionOf(topic, original, wanted.values()) != null) {
       wanted.values().forEach((name, value) -> {
         String rejection = rejectionOf(topic, original, Map.of(name, value));

@@ -36,6 +36,12 @@ public record MirrorStatus(Map<TopicIdPartition, BrokerStatus.Partition> partiti
     return partitions.get(new TopicIdPartition(topicId, number));
   }
 
+  /** Returns whether a topic's first partitions have passed the overlap check, and have been fetched within a time. */
+  public boolean isChecked(UUID topicId, int count, long withinMs) {
+    List<Long> ages = all(topicId, count, BrokerStatus.Partition::checkedAgoMs);
+    return ages != null && ages.stream().allMatch(ageMs -> ageMs <= withinMs);
+  }
+
   /** Returns a value of a topic's first partitions, or null unless all of them have reported it. */
   public @Nullable List<Long> all(UUID topicId, int count, Function<BrokerStatus.Partition, @Nullable Long> value) {
     List<Long> values = new ArrayList<>();

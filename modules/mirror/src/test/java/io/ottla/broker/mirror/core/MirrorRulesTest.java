@@ -66,6 +66,14 @@ class MirrorRulesTest {
   }
 
   @Test
+  void aTopicIsCheckedOnlyIfTheSourceHasConfirmedEveryPartitionInTime() {
+    assertThat(status(9, 100L).isChecked(TOPIC.topicId(), 1, 100)).isTrue();
+    assertThat(status(9, 101L).isChecked(TOPIC.topicId(), 1, 100)).isFalse();
+    assertThat(status(9, null).isChecked(TOPIC.topicId(), 1, 100)).isFalse();
+    assertThat(status(9, 0L).isChecked(TOPIC.topicId(), 2, 100)).isFalse();
+  }
+
+  @Test
   void aPromotionNeedsEqualHighWatermarksInBothReadingsAndInTheCopy() {
     Map<String, List<Long>> nine = Map.of("orders", List.of(9L));
     assertThat(SwitchRules.ofWrites(List.of(TOPIC), nine, nine, status(9, 0L))).isEmpty();
