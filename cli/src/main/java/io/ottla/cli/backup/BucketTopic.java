@@ -47,16 +47,6 @@ record BucketTopic(JsonNode entry, List<JsonNode> partitions) implements Restore
   }
 
   @Override
-  public long translate(int partition, long offset) {
-    return Math.min(offset, end(partition));
-  }
-
-  @Override
-  public long shift(int partition) {
-    return 0;
-  }
-
-  @Override
   public OptionalLong oldestFirstTimestamp() {
     return partitions.stream().map(one -> one.path("oldest_timestamp")).filter(JsonNode::isNumber)
         .mapToLong(JsonNode::asLong).min();

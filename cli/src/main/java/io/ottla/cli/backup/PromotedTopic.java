@@ -25,16 +25,6 @@ record PromotedTopic(List<Long> ends) implements RestoredTopic {
     return partition < ends.size() ? ends.get(partition) : 0;
   }
 
-  @Override
-  public long translate(int partition, long offset) {
-    return Math.min(offset, end(partition));
-  }
-
-  @Override
-  public long shift(int partition) {
-    return 0;
-  }
-
   /** The restore does not change the retention of a promoted topic, so it needs neither its age nor its size. */
   @Override
   public OptionalLong oldestFirstTimestamp() {

@@ -17,11 +17,15 @@ interface RestoredTopic {
   /** Returns the offset in the cluster's topic that follows a partition's last restored record. */
   long end(int partition);
 
-  /** Converts an offset of the source cluster to the offset in the cluster's topic. */
-  long translate(int partition, long offset);
+  /** Converts an offset of the source cluster to the offset in the cluster's topic, which by default is the same. */
+  default long translate(int partition, long offset) {
+    return Math.min(offset, end(partition));
+  }
 
   /** Returns by how much the restore has lowered the offset of a partition's first record, or 0 if it has none. */
-  long shift(int partition);
+  default long shift(int partition) {
+    return 0;
+  }
 
   /** Returns the oldest timestamp that time-based retention compares with its limit. */
   OptionalLong oldestFirstTimestamp();
