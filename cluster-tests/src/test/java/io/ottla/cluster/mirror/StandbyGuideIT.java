@@ -85,6 +85,7 @@ class StandbyGuideIT {
       useEast(east);
       guide.next("Set up the standby");
       guide.next("Set up the standby");
+      assertThat(westMirrors.rejected("GET", "/mirrors/from-east/acls", null, 42214)).contains("ACLs on subjects");
       changeEast(east, west);
       guide.next("Schedule backups");
       awaitCopies(east, west);

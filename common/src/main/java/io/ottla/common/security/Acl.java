@@ -20,6 +20,9 @@ public record Acl(ResourceType type, String name, PatternType pattern, String pr
   /** The name of the only resource of type {@link ResourceType#CLUSTER}. */
   public static final String CLUSTER_NAME = "kafka-cluster";
 
+  /** The message of a successful DescribeAcls response that is incomplete. Mirrors rely on its exact text. */
+  public static final String SUBJECTS_OMITTED = "The response omits the ACLs on subjects.";
+
   private static final Comparator<Acl> ORDER = Comparator.comparing(Acl::type).thenComparing(Acl::name)
       .thenComparing(Acl::pattern).thenComparing(Acl::principal).thenComparing(Acl::host)
       .thenComparing(Acl::operation).thenComparing(Acl::permission);

@@ -1,5 +1,7 @@
 package io.ottla.broker.mirror.source;
 
+import static io.ottla.common.security.Acl.SUBJECTS_OMITTED;
+
 import io.ottla.broker.runtime.Futures;
 import io.ottla.common.config.HostAndPort;
 import io.ottla.common.error.OttlaException;
@@ -192,6 +194,10 @@ public final class Source implements AutoCloseable {
     }
     if (error != Errors.NONE && error != Errors.SECURITY_DISABLED) {
       throw SourceErrors.of("The source has rejected the request for its ACLs with " + error + ".");
+    }
+    if (SUBJECTS_OMITTED.equals(response.data().errorMessage())) { // a topic's ACLs could grant what these deny
+      throw SourceErrors.of("The source has ACLs on subjects, which the Kafka protocol cannot list. Copy its ACLs with "
+          + "`ottla backup --without-records` and `ottla restore --only-users`.");
     }
     return DescribeAclsResponse.aclBindings(response.acls()).stream().map(Source::named).toList();
   }

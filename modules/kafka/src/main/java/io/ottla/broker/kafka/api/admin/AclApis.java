@@ -1,6 +1,5 @@
 package io.ottla.broker.kafka.api.admin;
 
-import io.ottla.broker.admin.AclFilter;
 import io.ottla.broker.admin.AuthorizedAdmin;
 import io.ottla.broker.admin.SecurityAdmin;
 import io.ottla.broker.admin.SecurityView;
@@ -14,7 +13,6 @@ import java.util.Collections;
 import java.util.List;
 import java.util.Set;
 import java.util.TreeSet;
-import java.util.function.Function;
 import java.util.stream.IntStream;
 import org.apache.kafka.common.acl.AclBindingFilter;
 import org.apache.kafka.common.message.CreateAclsRequestData.AclCreation;
@@ -63,15 +61,13 @@ public final class AclApis implements KafkaApi.Family {
   }
 
   private static DescribeAclsResponse describe(KafkaCall call, AuthorizedAdmin cluster, DescribeAclsRequest request) {
-    List<Acl> acls = matching(new SecurityView(cluster)::acls, request.filter());
+    List<Acl> all = KafkaAcls.fromKafka(request.filter()).map(new SecurityView(cluster)::acls).orElse(List.of());
+    List<Acl> acls = all.stream().filter(KafkaAcls::isRepresentable).toList();
     ResponseMemory.chargeUpToAll(call, (long) acls.size() * ACL_BYTES);
-    return new DescribeAclsResponse(new DescribeAclsResponseData().setErrorMessage(null)
+    return new DescribeAclsResponse(new DescribeAclsResponseData()
+        .setErrorMessage(acls.size() < all.size() ? Acl.SUBJECTS_OMITTED : null)
         .setResources(DescribeAclsResponse.aclsResources(acls.stream().map(KafkaAcls::toKafka).toList())),
         call.version());
-  }
-
-  private static List<Acl> matching(Function<AclFilter, List<Acl>> acls, AclBindingFilter filter) {
-    return KafkaAcls.fromKafka(filter).map(acls).orElse(List.of()).stream().filter(KafkaAcls::isRepresentable).toList();
   }
 
   /** Creates all ACLs in one change. If one of them is invalid, creates them separately to report which ones are. */
@@ -113,7 +109,8 @@ public final class AclApis implements KafkaApi.Family {
     Set<Acl> deleted = new TreeSet<>();
     List<DeleteAclsFilterResult> results = new ArrayList<>();
     for (AclBindingFilter filter : request.filters()) {
-      List<Acl> matches = matching(security::findAcls, filter);
+      List<Acl> matches = KafkaAcls.fromKafka(filter).map(security::findAcls).orElse(List.of()).stream()
+          .filter(KafkaAcls::isRepresentable).toList();
       call.memory().add((1L + matches.size()) * ACL_BYTES);
       deleted.addAll(matches);
       results.add(new DeleteAclsFilterResult().setErrorMessage(null).setMatchingAcls(
