@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.IntNode;
 import io.ottla.broker.boot.TestCertificate;
 import io.ottla.cluster.kit.ClusterHarness;
 import io.ottla.cluster.kit.Node;
@@ -34,6 +35,8 @@ import org.apache.kafka.common.acl.AclOperation;
 import org.apache.kafka.common.acl.AclPermissionType;
 import org.apache.kafka.common.errors.PolicyViolationException;
 import org.apache.kafka.common.header.internals.RecordHeader;
+import org.apache.kafka.common.quota.ClientQuotaAlteration;
+import org.apache.kafka.common.quota.ClientQuotaEntity;
 import org.apache.kafka.common.resource.PatternType;
 import org.apache.kafka.common.resource.ResourcePattern;
 import org.apache.kafka.common.resource.ResourceType;
@@ -138,6 +141,34 @@ class MirrorIT {
     API.awaitTopic("m", topic, "has the source's ends", json -> json.path("state").asText().equals("mirroring")
         && json.findValues("end_offset").stream().map(JsonNode::asLong).toList().equals(source.ends(topic)));
     assertThat(local.records(topic)).containsAll(expected).isEqualTo(source.records(topic));
+  }
+
+  @Test
+  void aVerificationAdvancesAlthoughTheSourceEnforcesAQuota() {
+    source.create("throttled", 1, Map.of());
+    source.produce("throttled", 0, 50, "x".repeat(100_000));
+    API.put("m", "old", "throttled");
+    API.awaitEnds("m", "throttled", List.of(50L));
+    API.ok("POST", "/mirrors/m/pause", Map.of());
+    limitConsumers(300_000.0);
+    try {
+      long compared = 0;
+      for (JsonNode next = IntNode.valueOf(0); !next.isNull();) {
+        JsonNode page = API.ok("GET", "/mirrors/m/topics/throttled/partitions/0/verification?offset=" + next, null);
+        assertThat(page.path("next_offset").asLong(Long.MAX_VALUE)).isGreaterThan(next.asLong());
+        compared += page.path("compared_records").asLong();
+        next = page.path("next_offset");
+      }
+      assertThat(compared).isEqualTo(50);
+    } finally {
+      limitConsumers(null);
+    }
+  }
+
+  private void limitConsumers(Double bytesPerSecond) {
+    get(source.admin().alterClientQuotas(List.of(new ClientQuotaAlteration(
+        new ClientQuotaEntity(Map.of(ClientQuotaEntity.USER, "ANONYMOUS")),
+        List.of(new ClientQuotaAlteration.Op("consumer_byte_rate", bytesPerSecond))))).all());
   }
 
   @Test

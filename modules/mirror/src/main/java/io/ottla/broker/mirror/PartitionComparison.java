@@ -96,8 +96,15 @@ final class PartitionComparison {
         }
         try (SourceLogs.Response response = source.fetch(new LinkedHashMap<>(Map.of(original, offset)), FETCH_BYTES,
             (int) Math.min(FETCH_BYTES, MAX_BYTES - bytes), 0)) {
-          Fetched fetched = response.has(original) ? response.of(original) : null;
-          if (fetched == null) { // retention has passed the offset, the log is shorter, or a quota applies
+          if (!response.has(original)) { // a quota applies, and only this connection knows how long to wait
+            if (offset > from) {
+              return new Verification(compared, null, offset);
+            }
+            Futures.sleep(100);
+            continue;
+          }
+          Fetched fetched = response.of(original);
+          if (fetched == null) { // retention has passed the offset, or the log is shorter
             boolean isBeyondEnd = source.highWatermarks(List.of(original)).of(original) <= offset;
             return new Verification(compared, null, isBeyondEnd ? null : Math.max(offset, sourceStart()));
           }
