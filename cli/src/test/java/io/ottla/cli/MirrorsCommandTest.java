@@ -206,6 +206,15 @@ class MirrorsCommandTest {
   }
 
   @Test
+  void aWatchDoesNotTakeTheLastLagBeforeAnOutageForTheCurrentOne() {
+    String caughtUp = mirror(topic("a", "mirroring", "0"));
+    answerInTurn(M, ok(caughtUp.replace("'lag_ms':null", "'lag_ms':60000")),
+        ok(caughtUp.replace("'error':null", "'error':'denied'")), ok(caughtUp));
+    assertThat(run(ExitCode.OK, "describe m --watch --interval 1ms").err()).contains("warning: mirror m: denied");
+    SERVER.verify(3, getRequestedFor(urlEqualTo(M)));
+  }
+
+  @Test
   void aWatchOfOneTopicIgnoresTheOthers() {
     String failed = topic("a", "failed", "7");
     answerInTurn(M, ok(mirror(failed)), ok(mirror(failed, topic("shop.x", "mirroring", "0"))));

@@ -18,6 +18,8 @@ import org.jspecify.annotations.Nullable;
 
 /** Polls a mirror and shows its progress until its lag is 0. Not thread-safe. */
 final class LagWatch {
+  private static final long MAX_READING_AGE_MS = 5_000;
+
   private final Console console;
   private final Mirrors mirrors;
   private final String name;
@@ -45,7 +47,7 @@ final class LagWatch {
         requireProgress(mirror, watched);
         List<JsonNode> mirroring = inState(watched, Mirrors.MIRRORING);
         OptionalLong lag = MirrorReport.lag(mirroring);
-        if (!watched.isEmpty() && lag.isPresent() && lag.getAsLong() == 0) {
+        if (!watched.isEmpty() && lag.isPresent() && lag.getAsLong() == 0 && isCurrent(mirror, mirroring)) {
           return mirror;
         }
         reportError(mirror);
@@ -56,6 +58,16 @@ final class LagWatch {
     } finally {
       progress.clear();
     }
+  }
+
+  /** During an outage, the lag stays 0 because it refers to the last reading of the source. */
+  private boolean isCurrent(JsonNode mirror, List<JsonNode> mirroring) {
+    return (topic != null || mirroring.isEmpty() || !mirror.hasNonNull("error"))
+        && mirroring.stream().allMatch(LagWatch::hasRecentReading);
+  }
+
+  private static boolean hasRecentReading(JsonNode topic) {
+    return topic.path("lag_ms").asLong() <= MAX_READING_AGE_MS;
   }
 
   private void requireProgress(JsonNode mirror, List<JsonNode> watched) {
@@ -100,7 +112,7 @@ final class LagWatch {
       catchUp.reset();
       measured = names;
     }
-    long done = mirroring.stream().filter(one -> one.path("lag").asLong(1) <= 0).count();
+    long done = mirroring.stream().filter(one -> one.path("lag").asLong(1) <= 0 && hasRecentReading(one)).count();
     return done + " of " + console.count(mirroring.size(), "topic") + " caught up; "
         + (lag.isPresent() ? catchUp.add(Progress.nowMs(), lag.getAsLong()) : "the lag is unknown");
   }
