@@ -105,6 +105,7 @@ class MirrorRestoreTest {
       answer(C + nothing, "{'data':[]}");
     }
     Path backup = home.resolve("b");
+    run(ExitCode.USAGE, "backup", backup.toString(), "--without-records", "--transaction-wait", "10m");
     assertThat(run(ExitCode.OK, "backup", backup.toString(), "--without-records").lines())
         .containsExactly("backed up 2 topics and 0 groups, without records");
     assertThat(requests()).noneMatch(request -> request.contains("/partitions/") || request.contains("/records"));
@@ -167,7 +168,7 @@ class MirrorRestoreTest {
   @Test
   void topicsCanBeRestoredWhileOthersAreStillMirrored() {
     mirror("c0", "promoted", "mirroring");
-    assertThat(restore(ExitCode.OK, "--topic", "t").err()).contains("cannot redrive its dead letters");
+    assertThat(restore(ExitCode.OK, "--topic", "t").err()).contains("cannot redrive its dead letters", "--only-users");
     assertThat(changes()).contains("PUT /queues/q").doesNotContain("POST " + CREDENTIALS);
   }
 

@@ -38,6 +38,9 @@ public final class BackupCommand extends ClientCommand {
 
   @Override
   public Integer call() throws InterruptedException {
+    if (withoutRecords && spec().commandLine().getParseResult().hasMatchedOption("--transaction-wait")) {
+      throw new IllegalArgumentException("--transaction-wait cannot be combined with --without-records");
+    }
     try {
       return new Backup(console(), client(), withoutUsers ? null : server.credentials(context()), transactionWait)
           .write(directory, !withoutSchemas, !withoutRecords);

@@ -60,6 +60,10 @@ final class MirrorRestore implements QueueTopics {
     List<StoredQueue> queues = Restore.queuesOf(cluster, topics);
     queues.forEach(this::inspect);
     if (!onlyQueues) {
+      if (options.withUsers() && !options.only().isEmpty() && cluster.has(StoredCredentials.FIELD)) {
+        console.printErr("users, API keys, ACLs and quotas are not restored with --topic; restore them with "
+            + "--only-users");
+      }
       state.restoreOnlyAcls(cluster, options);
       topics.stream().filter(topic -> topic.has(Backup.SCHEMA)).forEach(this::restoreSchema);
     }

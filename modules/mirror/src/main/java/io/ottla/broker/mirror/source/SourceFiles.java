@@ -105,7 +105,7 @@ public final class SourceFiles {
   private static void requireEffective(String file, String key, String value, String protocol) {
     // A password on its own line is parsed as a key without a value.
     String shown = !value.isEmpty() && key.matches("[a-z]+([.][a-z0-9]+){1,8}") ? key : "a line";
-    if ((key.startsWith("ssl.") && protocol.equals("PLAINTEXT"))
+    if ((key.startsWith("ssl.") && !protocol.endsWith("SSL"))
         || (key.startsWith("sasl.") && !protocol.startsWith("SASL"))) {
       throw SourceErrors.of("In " + file + ", " + shown + " has no effect with security.protocol=" + protocol + ".");
     }

@@ -89,6 +89,7 @@ class SourceFilesTest {
         arguments("bootstrap.servers=user:secret@a:9092", "bootstrap.servers must be"),
         arguments(FILE.replace("SASL_SSL", "secret"), "security.protocol must be"),
         arguments(FILE.replace("SASL_SSL", "SSL"), "has no effect with security.protocol=SSL"),
+        arguments(FILE.replace("SASL_SSL", "SASL_PLAINTEXT") + "ssl.truststore.type=PEM", "has no effect"),
         arguments("bootstrap.servers=a:1\nssl.key.password=secret", "ssl.key.password has no effect"),
         arguments(FILE + "basic.auth.user.info=user:secret", "basic.auth.user.info is not a setting"),
         arguments(FILE + "sasl.password=secret", "sasl.password is not a setting"),
