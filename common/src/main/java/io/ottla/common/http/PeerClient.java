@@ -289,8 +289,10 @@ public final class PeerClient implements AutoCloseable {
       return call;
     }
     return Mono.defer(() -> {
-      sendState.begin();
       CallFaults there = faults.callsTo(peer);
+      if (there.dropRequests() || there.delayRequestsMs() > 0) {
+        sendState.begin(); // as on a real network, the caller cannot know how far the request has come
+      }
       return faultOnTheWay(there.dropRequests(), there.delayRequestsMs()).then(call);
     }).flatMap(reply -> {
       CallFaults back = faults.callsTo(peer);

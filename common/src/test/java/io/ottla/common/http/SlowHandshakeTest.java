@@ -1,6 +1,7 @@
 package io.ottla.common.http;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.ottla.common.fault.NodeFaults;
 import java.io.IOException;
@@ -14,8 +15,9 @@ import java.time.Instant;
 import java.util.concurrent.Callable;
 import java.util.concurrent.FutureTask;
 import org.junit.jupiter.api.Tag;
-import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 import reactor.netty.resources.LoopResources;
 
 /** A relay delays each new connection, as a peer that is short of CPU time delays its TLS handshakes. */
@@ -23,8 +25,11 @@ import reactor.netty.resources.LoopResources;
 class SlowHandshakeTest {
   private static final Duration DELAY = Duration.ofSeconds(4);
 
-  @Test
-  void aSessionStartsAlthoughItsHandshakeOutlastsEveryRequest(@TempDir Path directory) throws Exception {
+  /** A controller closes its pool if requests that may have been sent time out, which would abort the handshake. */
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void aSessionStartsAlthoughItsHandshakeOutlastsEveryRequest(boolean faultsEnabled, @TempDir Path directory)
+      throws Exception {
     TlsNodes nodes = new TlsNodes(directory, KeyPairGenerator.getInstance("EC").generateKeyPair());
     LoopResources loops = PeerClient.loops("test", 1);
     try (NodeCredentials callee = nodes.node(Instant::now);
@@ -32,10 +37,12 @@ class SlowHandshakeTest {
         InternalServer server = InternalServer.start("127.0.0.1", 0, callee);
         ServerSocket relay = new ServerSocket(0, 50, InetAddress.getLoopbackAddress());
         PeerClient client =
-            new PeerClient("test", "localhost", relay.getLocalPort(), 8, loops, NodeFaults.OFF, caller)) {
+            new PeerClient("test", "localhost", relay.getLocalPort(), 8, loops, NodeFaults.of(faultsEnabled), caller)) {
       server.route("GET", "/x", (_, out) -> InternalExchange.reply(out, ""));
       inBackground(() -> relayNext(relay, server.port()));
 
+      assertThatThrownBy(() -> PeerClient.await(client.get("/x", Duration.ofMillis(500))))
+          .isInstanceOfSatisfying(PeerException.class, timeout -> assertThat(timeout.mayHaveBeenSent()).isFalse());
       int status = 0;
       for (int attempt = 0; attempt < 60 && status != 200; attempt++) {
         status = client.get("/x", Duration.ofMillis(500)).thenApply(PeerResponse::status).exceptionally(_ -> 0).get();
