@@ -185,8 +185,12 @@ public final class Tls implements MeterBinder {
 
   @Override
   public void bindTo(MeterRegistry registry) {
-    TimeGauge.builder("ottla.certificate.expiry.timestamp", this::expiry, TimeUnit.SECONDS).tag("bundle", bundleName)
-        .description("When the certificate expires, in seconds since the Unix epoch").register(registry);
+    String name = "ottla.certificate.expiry.timestamp";
+    // Clients and nodes may use the same bundle, and Micrometer logs a warning for a second gauge.
+    if (registry.find(name).tag("bundle", bundleName).meter() == null) {
+      TimeGauge.builder(name, this::expiry, TimeUnit.SECONDS).tag("bundle", bundleName)
+          .description("When the certificate expires, in seconds since the Unix epoch").register(registry);
+    }
   }
 
   private synchronized void update(SslBundle bundle) {
