@@ -99,7 +99,17 @@ public final class CheckpointStore {
   @Nullable
   Loaded firstValid(String clusterId, List<Name> names, LongConsumer reserve, Consumer<String> problems) {
     for (Name name : names) {
-      ObjectNode json = name.size() == 0 || name.size() > MAX_BYTES ? null : load(name, reserve);
+      ObjectNode json;
+      try {
+        json = name.size() == 0 || name.size() > MAX_BYTES ? null : load(name, reserve);
+      } catch (BucketException e) {
+        if (e.reason() != BucketException.Reason.MISSING) {
+          throw e;
+        }
+        // During a failover, the previous writer can prune a checkpoint after this broker has listed it.
+        LOG.info("event=cluster_checkpoint_gone key={}", name.key());
+        continue;
+      }
       if (json != null && json.path("cluster_id").asText().equals(clusterId)) {
         return new Loaded(name, json);
       }
@@ -117,7 +127,7 @@ public final class CheckpointStore {
     try {
       return CheckpointJson.decode(bucket.read(name.key(), 0, (int) name.size()));
     } catch (BucketException e) {
-      if (e.reason() != BucketException.Reason.MISSING && e.reason() != BucketException.Reason.CORRUPT) {
+      if (e.reason() != BucketException.Reason.CORRUPT) {
         throw e;
       }
       return null;
