@@ -6,6 +6,7 @@
 #   cluster-tests/fault-run.sh --mode ROLLING --rounds 2   restart the nodes one at a time; no request may fail
 #   cluster-tests/fault-run.sh --small-disks            give each node a small file system that fills up; requires root
 #   cluster-tests/fault-run.sh --flush-delay 5          add 5 ms to the flushes of all nodes, also during recovery
+#   cluster-tests/fault-run.sh --soak --minutes 120     the soak run of docs/reference/guarantees.md; keeps its data
 #   OTTLA_BENCH_KEEP=1   keep the data, logs and history after a successful run too
 # The test is FaultInjectionIT in cluster-tests, and RunOptions lists all options.
 set -euo pipefail
@@ -33,5 +34,11 @@ case " $* " in *" --small-disks "*)
   done ;;
 esac
 cd "$root"
+duration="--minutes 5"
+case " $* " in *" --soak "*)
+  duration='' OTTLA_BENCH_KEEP=1
+  . .ci/tools.sh
+  command -v weed >/dev/null || conda_install seaweedfs seaweedfs ;;
+esac
 cluster-tests/kafka-clients/install.sh kafka
-mvn -B -pl cluster-tests -am verify -Dit.test=FaultInjectionIT "-Dottla.faults=--minutes 5 --data-dir $data $*"
+mvn -B -pl cluster-tests -am verify -Dit.test=FaultInjectionIT "-Dottla.faults=$duration --data-dir $data $*"

@@ -54,6 +54,13 @@ jobs:
           cache: maven
       - uses: mamba-org/setup-micromamba@v2
       - run: .ci/run ${{ inputs.all && '--all' || '' }} ${{ matrix.stage }}
+      - name: Keep the report of the soak run
+        if: always() && matrix.stage == 'soak'
+        uses: actions/upload-artifact@v4
+        with:
+          name: soak-report
+          include-hidden-files: true
+          path: .ottla/faults-*/report
       - name: Keep the reports and node logs of a failed run
         if: failure()
         uses: actions/upload-artifact@v4

@@ -1,7 +1,6 @@
 package io.ottla.cluster.ageing;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
-import static org.assertj.core.api.Assertions.assertThat;
 
 import io.ottla.cluster.kit.Node;
 import java.io.IOException;
@@ -19,7 +18,7 @@ import jdk.jfr.consumer.RecordingFile;
 import org.jspecify.annotations.Nullable;
 
 /** Measures a node's files, heap and file reads from outside its process. */
-final class NodeProbe {
+public final class NodeProbe {
   static final String METADATA = "metadata";
   static final String JOURNAL = "journal";
   private static final String SNAPSHOT = ".producers";
@@ -27,15 +26,15 @@ final class NodeProbe {
   private final Node node;
 
   /** The bytes and the number of some files or objects. */
-  record Usage(long bytes, long count) {
-    static final Usage NONE = new Usage(0, 0);
+  public record Usage(long bytes, long count) {
+    public static final Usage NONE = new Usage(0, 0);
 
-    Usage plus(Usage other) {
+    public Usage plus(Usage other) {
       return new Usage(bytes + other.bytes, count + other.count);
     }
   }
 
-  NodeProbe(Node node) {
+  public NodeProbe(Node node) {
     this.node = node;
   }
 
@@ -78,7 +77,7 @@ final class NodeProbe {
   }
 
   /** Returns the objects that survive a full collection, by class. */
-  Map<String, Usage> heap() throws IOException, InterruptedException {
+  public Map<String, Usage> heap() throws IOException, InterruptedException {
     Map<String, Usage> usage = new TreeMap<>();
     jcmd("GC.class_histogram").lines().map(line -> line.strip().split("\\s+"))
         .filter(row -> row.length > 3 && row[0].matches("\\d+:"))
@@ -86,6 +85,29 @@ final class NodeProbe {
             new Usage(Long.parseLong(row[2]), Long.parseLong(row[1])), Usage::plus));
     usage.keySet().removeIf(type -> type.contains("jdk.internal.vm.Filler")); // the collector's padding
     return usage;
+  }
+
+  /** Returns the number of platform threads. Requires Linux. */
+  public long threads() throws IOException {
+    return countInProc("task");
+  }
+
+  /** Returns the number of open file descriptors. Requires Linux. */
+  public long descriptors() throws IOException {
+    return countInProc("fd");
+  }
+
+  private long countInProc(String directory) throws IOException {
+    try (Stream<Path> entries = Files.list(Path.of("/proc", Long.toString(node.pid()), directory))) {
+      return entries.count();
+    }
+  }
+
+  /** Returns the allocated bytes of the data directory. Unlike {@link #disk}, it works while files disappear. */
+  public long diskBytes() throws IOException {
+    Process du = new ProcessBuilder("du", "-sk", node.data().toString()).redirectError(ProcessBuilder.Redirect.DISCARD)
+        .start();
+    return 1_024 * Long.parseLong(new String(du.getInputStream().readAllBytes(), UTF_8).split("\\s", 2)[0]);
   }
 
   /** Returns the reads in the data directory since a start after {@link #recordReads}, by {@link #owner}. */
@@ -121,11 +143,14 @@ final class NodeProbe {
 
   private String jcmd(String... command) throws IOException, InterruptedException {
     List<String> words = new ArrayList<>(
-        List.of(Path.of(System.getProperty("java.home"), "bin", "jcmd").toString(), Long.toString(node.pid())));
+        List.of(Path.of(System.getProperty("java.home"), "bin", "jcmd").toString(), "-J-XX:TieredStopAtLevel=1",
+            Long.toString(node.pid())));
     words.addAll(List.of(command));
     Process process = new ProcessBuilder(words).redirectErrorStream(true).start();
     String output = new String(process.getInputStream().readAllBytes(), UTF_8);
-    assertThat(process.waitFor()).as(output).isZero();
+    if (process.waitFor() != 0) {
+      throw new IOException("jcmd failed: " + output);
+    }
     return output;
   }
 }

@@ -26,14 +26,14 @@ final class Administrator {
     this.cluster = cluster;
     secured = cluster.hasSetting("authorizer");
     if (secured) {
-      cluster.authenticateAs(new Account("admin", PASSWORD));
+      cluster.authenticateAs(cluster.account("admin", PASSWORD));
       cluster.authenticateAs(createKey("admin"));
     }
   }
 
   Account createUser(String user) {
     if (!secured) {
-      return Account.ANONYMOUS;
+      return cluster.account("", "");
     }
     post("/users", Map.of("user_name", user, "password", PASSWORD));
     return createKey(user);
@@ -41,7 +41,7 @@ final class Administrator {
 
   private Account createKey(String user) {
     JsonNode key = post("/api-keys", Map.of("user_name", user));
-    return new Account(key.path("key_id").asText(), key.path("secret").asText());
+    return cluster.account(key.path("key_id").asText(), key.path("secret").asText());
   }
 
   void allow(String user, String resourceType, String prefix, String operation) {

@@ -31,6 +31,11 @@ public interface Fault {
     return true;
   }
 
+  /** Returns whether the fault leaves all nodes running. Only then can a soak run see what accumulates in them. */
+  default boolean keepsProcesses() {
+    return false;
+  }
+
   default Position position() {
     return Position.RANDOM;
   }

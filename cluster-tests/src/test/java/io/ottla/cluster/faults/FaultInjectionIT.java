@@ -2,6 +2,7 @@ package io.ottla.cluster.faults;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.ottla.cluster.faults.soak.Soak;
 import io.ottla.cluster.history.Damage;
 import io.ottla.cluster.history.HistoryChecker;
 import io.ottla.cluster.history.HistoryFile;
@@ -9,7 +10,6 @@ import io.ottla.cluster.history.Terms;
 import io.ottla.cluster.history.Verdict;
 import io.ottla.cluster.kit.ClusterHarness;
 import io.ottla.common.fault.NodeFaults;
-import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Map;
@@ -31,6 +31,7 @@ class FaultInjectionIT {
     ClusterHarness.deleteTree(ClusterHarness.place("FaultInjectionIT"));
     ClusterHarness cluster = configure(directory);
     Path history = options.dataDir.resolve("history.jsonl");
+    Soak soak = new Soak(options.dataDir, new HistoryFile(history));
     boolean failed = true;
     try {
       cluster.start(options.dataDir);
@@ -39,21 +40,28 @@ class FaultInjectionIT {
         if (options.mode == RunOptions.Mode.ROLLING) {
           new RollingRestart(run).run();
         }
-        if (options.injectsFaults()) {
-          new FaultInjector(run).run();
+        if (options.soak) {
+          soak.run(run);
+        } else if (options.injectsFaults()) {
+          new FaultInjector(run).run(options.minutes, _ -> true);
         }
       });
       Files.writeString(options.dataDir.resolve("verdict.json"), verdict.json() + "\n");
       System.out.print(verdict.text());
       assertThat(verdict.isClean()).withFailMessage(verdict::violationsText).isTrue();
-      assertThatTheCheckerDetectsCorruptionsOf(history);
+      if (options.soak) {
+        soak.check();
+      } else {
+        assertThatTheCheckerDetectsCorruptionsOf(history);
+      }
       failed = false;
     } finally {
       cluster.stop(failed);
+      soak.writeReport();
     }
   }
 
-  private ClusterHarness configure(Path directory) throws IOException {
+  private ClusterHarness configure(Path directory) throws Exception {
     ClusterHarness cluster = options.combined ? ClusterHarness.combined(3) : ClusterHarness.of(3, 3);
     // Small files and a short lag limit make segment rolls, snapshots and ISR changes frequent.
     Map.of("faults.enabled", "true", "spring.profiles.active", "test", "log.segment.bytes", "262144",
@@ -66,6 +74,9 @@ class FaultInjectionIT {
     options.workloads().stream().flatMap(type -> Stream.of(type.getAnnotationsByType(Workload.Requires.class)))
         .forEach(required -> {
           Stream.of(required.settings()).map(one -> one.split("=", 2)).forEach(one -> cluster.with(one[0], one[1]));
+          if (required.mirror()) {
+            cluster.with("mirror.sources.dir", options.sourcesDir().toString());
+          }
           if (required.kafka()) {
             cluster.withKafka();
           }
@@ -73,6 +84,12 @@ class FaultInjectionIT {
             cluster.withBucketLink("faults");
           }
         });
+    if (options.soak) {
+      cluster.asOttlaUpDoes();
+    }
+    if (options.tls) {
+      cluster.withTls(directory);
+    }
     if (!options.open) {
       Administrator.secure(cluster, directory);
     }

@@ -12,10 +12,11 @@ import java.util.Deque;
 import java.util.List;
 import java.util.Optional;
 import java.util.Random;
+import java.util.function.Predicate;
 import org.junit.platform.commons.support.ReflectionSupport;
 
 /** Injects every fault once per round, in random order and sometimes two at a time, and heals each of them. */
-final class FaultInjector {
+public final class FaultInjector {
   /** The other faults hit a cluster that may still be recovering from the previous fault. */
   private static final int RECOVERY_PERCENT = 50;
 
@@ -24,20 +25,22 @@ final class FaultInjector {
   private final FaultContext context;
   private final Deque<Fault> pending = new ArrayDeque<>();
 
-  FaultInjector(CheckedRun run) {
+  public FaultInjector(CheckedRun run) {
     this.run = run;
     random = new Random(run.options().seed);
     context = new FaultContext(run, random, new ArrayList<>());
   }
 
-  void run() {
+  /** @param minutes how long to inject the selected faults, or 0 for the options' number of rounds */
+  public void run(double minutes, Predicate<Fault> selection) {
     RunOptions options = run.options();
     List<Fault> faults = options.faults().stream().<Fault>map(ReflectionSupport::newInstance)
-        .filter(fault -> fault.appliesTo(run)).toList();
+        .filter(selection).filter(fault -> fault.appliesTo(run)).toList();
     assertThat(faults).as("the faults that apply to this run").isNotEmpty();
-    long end = System.nanoTime() + Duration.ofMillis(Math.round(options.minutes * 60_000)).toNanos();
+    long end = System.nanoTime() + Duration.ofMillis(Math.round(minutes * 60_000)).toNanos();
     int rounds = 0;
-    while (options.minutes > 0 ? System.nanoTime() < end : (rounds < options.rounds || !pending.isEmpty())) {
+    pending.clear();
+    while (minutes > 0 ? System.nanoTime() < end : (rounds < options.rounds || !pending.isEmpty())) {
       if (pending.isEmpty()) {
         context.shuffled(faults).stream().sorted(Comparator.comparing(Fault::position)).forEach(pending::add);
         rounds++;

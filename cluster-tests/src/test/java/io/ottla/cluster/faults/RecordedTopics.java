@@ -13,6 +13,11 @@ public final class RecordedTopics {
   /** The prefix of the topics that clients create and delete during the run. */
   public static final String TEMPORARY = "side-";
 
+  /** The prefix of the topics that have most partitions. */
+  public static final String WIDE = "wide-";
+  /** The topic that a mirror copies. Its source determines most of its settings. */
+  public static final String MIRRORED = "mirrored";
+
   private final Map<String, Long> ends = new ConcurrentHashMap<>();
   private final AtomicLong acknowledged = new AtomicLong();
 

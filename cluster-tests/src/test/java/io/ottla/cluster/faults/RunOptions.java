@@ -18,6 +18,11 @@ import picocli.CommandLine.Option;
 /** The options of a fault run, as {@code cluster-tests/fault-run.sh} and {@code -Dottla.faults} take them. */
 @Command(name = "fault-run.sh")
 public final class RunOptions {
+  /** The defaults of a soak run. The user's options follow them, and therefore replace them. */
+  private static final String SOAK_DEFAULTS =
+      "--tls --flush-delay 3 --wide-topics 10 --wide-partitions 100 --wide-producers 10 --producers 4 --readers 1 "
+          + "--consumers 1 --workers 3 --minutes 120 ";
+
   enum Mode {
     FAULTS,
     /** A rolling restart, in which no request in the history may fail, unless {@code --faults} follow it. */
@@ -33,7 +38,7 @@ public final class RunOptions {
   @Option(names = "--rounds", description = "How often each fault is injected, or each node is restarted.")
   int rounds = 1;
   @Option(names = "--minutes", description = "Inject faults for this long, instead of for a number of rounds.")
-  double minutes;
+  public double minutes;
   @Option(names = "--faults", split = ",", description = "The faults, such as KILL,CUT. The default is all.")
   private List<String> faults = new ArrayList<>();
   @Option(names = "--overlap", description = "The percentage of faults during which a second fault is injected.")
@@ -42,6 +47,13 @@ public final class RunOptions {
   private List<String> workloads = new ArrayList<>();
   @Option(names = "--kafka", description = "Add KAFKA to the workloads.")
   private boolean kafka;
+  @Option(names = "--soak", description = "Add TLS, 1,000 partitions, slow flushes and more workloads, and check the "
+      + "nodes' resources and logs.")
+  public boolean soak;
+
+  @Option(names = "--tls", description = "Enable TLS for clients and between the nodes.")
+  boolean tls;
+
   @Option(names = "--combined", description = "Start three combined nodes, instead of three nodes of each role.")
   boolean combined;
   @Option(names = "--open", description = "Disable authentication and ACLs.")
@@ -80,8 +92,12 @@ public final class RunOptions {
 
   public static RunOptions parse(String line) {
     RunOptions options = new RunOptions();
+    String all = ((" " + line + " ").contains(" --soak ") ? SOAK_DEFAULTS : "") + line.strip();
     new CommandLine(options).setOverwrittenOptionsAllowed(true)
-        .parseArgs(line.isBlank() ? new String[0] : line.strip().split("\\s+"));
+        .parseArgs(all.isEmpty() ? new String[0] : all.split("\\s+"));
+    if (options.soak && (options.mode != Mode.FAULTS || options.minutes <= 0)) {
+      throw new IllegalArgumentException("--soak requires --mode FAULTS and a positive --minutes");
+    }
     if (options.upgradeFrom != null && options.mode != Mode.ROLLING) {
       throw new IllegalArgumentException("--upgrade-from requires --mode ROLLING");
     }
@@ -100,11 +116,12 @@ public final class RunOptions {
   List<Class<? extends Workload>> workloads() {
     return Implementations.select(Workload.class, workloads).stream()
         .filter(type -> !open || type != UnauthorizedWorkload.class)
-        .filter(type -> !workloads.isEmpty() || SeaweedFs.isAvailable() || !needsBucket(type)).toList();
+        .filter(type -> !workloads.isEmpty() || soak || isDefault(type)).toList();
   }
 
-  private static boolean needsBucket(Class<? extends Workload> type) {
-    return Stream.of(type.getAnnotationsByType(Workload.Requires.class)).anyMatch(Workload.Requires::bucket);
+  private static boolean isDefault(Class<? extends Workload> type) {
+    return Stream.of(type.getAnnotationsByType(Workload.Requires.class))
+        .noneMatch(required -> required.soak() || (required.bucket() && !SeaweedFs.isAvailable()));
   }
 
   List<Class<? extends Fault>> faults() {
@@ -114,6 +131,11 @@ public final class RunOptions {
   /** After a rolling restart, only faults that are named explicitly are injected. */
   boolean injectsFaults() {
     return mode == Mode.FAULTS || !faults.isEmpty();
+  }
+
+  /** Returns the directory for the files that describe the sources of mirrors. */
+  public Path sourcesDir() {
+    return dataDir.resolve("sources");
   }
 
   public Terms terms() {

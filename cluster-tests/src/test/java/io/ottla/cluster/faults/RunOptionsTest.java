@@ -24,6 +24,18 @@ class RunOptionsTest {
   }
 
   @Test
+  void aSoakRunAddsWorkloadsAndDefaultsThatItsOptionsReplace() {
+    RunOptions options = RunOptions.parse("--minutes 30 --soak --flush-delay 10");
+    assertThat(options.workloads().stream().map(Implementations::name)).contains("CLEANUP", "MIRROR", "TYPED",
+        "TIERED");
+    assertThat(options.tls).isTrue();
+    assertThat(options.wideTopics * options.widePartitions).isEqualTo(1_000);
+    assertThat(options.minutes).isEqualTo(30);
+    assertThat(options.flushDelayMs).isEqualTo(10);
+    assertThatThrownBy(() -> RunOptions.parse("--soak --mode ROLLING")).hasMessageContaining("--mode FAULTS");
+  }
+
+  @Test
   void anUnknownFaultIsRejectedWithTheValidNames() {
     assertThatThrownBy(() -> RunOptions.parse("--faults KILL,FLOOD").faults()).hasMessageContainingAll("FLOOD", "WIPE");
   }

@@ -19,11 +19,12 @@ final class UnauthorizedWorkload implements Workload {
   private static final int OVERLOADED = 42902;
 
   private final WorkloadContext context;
-  private final Http anonymous = new Http();
+  private final Http anonymous;
   private final AtomicLong denied = new AtomicLong();
 
   UnauthorizedWorkload(WorkloadContext context) {
     this.context = context;
+    anonymous = new Http(context.run().cluster().account("", ""));
   }
 
   @Override

@@ -22,8 +22,14 @@ public interface Workload extends AutoCloseable {
     /** Whether the brokers need a bucket. Without SeaweedFS, the default run leaves the workload out. */
     boolean bucket() default false;
 
+    /** Whether the brokers need {@link RunOptions#sourcesDir}. */
+    boolean mirror() default false;
+
     /** Whether the workload needs the latest metadata level. It then starts only after a rolling upgrade. */
     boolean latestLevel() default false;
+
+    /** Whether the workload runs only in a soak run, or if the options name it. */
+    boolean soak() default false;
   }
 
   /** Starts the clients. Every broker knows the topics and ACLs that the constructor has created. */

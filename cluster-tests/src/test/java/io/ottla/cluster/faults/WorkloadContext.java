@@ -77,6 +77,12 @@ public final class WorkloadContext {
         && Stream.iterate(error, Objects::nonNull, Throwable::getCause).anyMatch(TimeoutException.class::isInstance);
   }
 
+  /** Returns the settings of an idempotent producer that outlasts every outage. */
+  public Map<String, Object> patientProducerSettings() {
+    int retryMs = (int) CheckedRun.RETRY_DEADLINE.toMillis();
+    return kafkaSettings(Map.of("request.timeout.ms", 5_000, "delivery.timeout.ms", retryMs, "max.block.ms", retryMs));
+  }
+
   /** Returns the settings of a Kafka client, in a modifiable map. */
   public Map<String, Object> kafkaSettings(Map<String, ?> added) {
     Map<String, Object> settings = new HashMap<>(account.kafkaSettings());

@@ -1,5 +1,6 @@
 package io.ottla.cluster.kit;
 
+import io.ottla.broker.boot.TestCertificate;
 import io.ottla.cli.local.AotTraining;
 import io.ottla.cli.local.App;
 import io.ottla.cli.local.ClusterSpec;
@@ -16,6 +17,7 @@ import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.security.GeneralSecurityException;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -46,6 +48,7 @@ public final class ClusterHarness implements BeforeEachCallback, AfterEachCallba
   private static final Duration READY_LIMIT = Duration.ofMinutes(Long.getLong("ottla.cluster.ready.minutes", 5));
   private static final int LOG_TAIL_LINES = 60;
   private static final int FIRST_BROKER_ID = 101;
+  private static final String TLS_BUNDLE = "cluster";
   private static final String INITIAL_VOTERS = "controller.quorum.initial.voters";
   /** Most nodes run for only a few seconds, so the optimizing JIT compiler is disabled. */
   private static final List<String> JVM_OPTIONS = List.of("-XX:TieredStopAtLevel=1");
@@ -67,7 +70,9 @@ public final class ClusterHarness implements BeforeEachCallback, AfterEachCallba
   private final List<Node> nodes = new CopyOnWriteArrayList<>();
   private Http http = new Http(this::secrets, null);
   private final Map<Integer, String> kafkaAddresses = new ConcurrentHashMap<>();
+  private final Set<String> internalAddresses = ConcurrentHashMap.newKeySet();
   private volatile @Nullable Http authenticated;
+  private @Nullable Trust trust;
   private int nextBrokerId = FIRST_BROKER_ID;
   private boolean kafka;
   private boolean racks;
@@ -182,6 +187,24 @@ public final class ClusterHarness implements BeforeEachCallback, AfterEachCallba
   public ClusterHarness open() {
     open = true;
     return this;
+  }
+
+  /** Enables TLS for clients and between the nodes, with one self-signed certificate in the given directory. */
+  public ClusterHarness withTls(Path files) throws IOException, GeneralSecurityException, InterruptedException {
+    TestCertificate certificate = TestCertificate.of("ottla");
+    certificate.writeTo(files);
+    trust = new Trust(files.resolve("tls.crt"), certificate.trusted());
+    callWith(new NodeCertificate(certificate.trusting(certificate), false, internalAddresses));
+    authenticateAs(account("", ""));
+    String bundle = "spring.ssl.bundle.pem." + TLS_BUNDLE;
+    return with(bundle + ".keystore.certificate", files + "/tls.crt")
+        .with(bundle + ".keystore.private-key", files + "/tls.key")
+        .with(bundle + ".truststore.certificate", files + "/tls.crt").with("ssl.bundle.internal", TLS_BUNDLE);
+  }
+
+  /** Returns the account of a client of this cluster. The name is empty for an anonymous client. */
+  public Account account(String name, String secret) {
+    return new Account(name, secret, trust);
   }
 
   /** Uses this certificate for all later requests to the nodes. */
@@ -315,6 +338,10 @@ public final class ClusterHarness implements BeforeEachCallback, AfterEachCallba
     if (app.isBroker() && racks) {
       node.settings().put("broker.rack", "rack-" + id);
     }
+    if (app.isBroker() && trust != null) {
+      node.settings().put("ssl.bundle.client", TLS_BUNDLE);
+    }
+    internalAddresses.add(node.internalAddress());
     nodes.add(node);
     return node;
   }

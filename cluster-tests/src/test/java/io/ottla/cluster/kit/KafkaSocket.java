@@ -18,8 +18,11 @@ public final class KafkaSocket implements AutoCloseable {
 
   /** @param address the broker's {@code host:port} */
   public KafkaSocket(String address, String clientId, Duration timeout) throws IOException {
-    URI broker = URI.create("kafka://" + address);
-    this.socket = new Socket(broker.getHost(), broker.getPort());
+    this(Account.ANONYMOUS.connect(URI.create("kafka://" + address)), clientId, timeout);
+  }
+
+  public KafkaSocket(Socket socket, String clientId, Duration timeout) throws IOException {
+    this.socket = socket;
     this.clientId = clientId;
     socket.setSoTimeout((int) timeout.toMillis());
   }

@@ -50,10 +50,15 @@ public final class ApacheKafka implements BeforeAllCallback, AfterAllCallback {
 
   @Override
   public void beforeAll(ExtensionContext context) throws Exception {
+    startIn(ClusterHarness.place(context.getRequiredTestClass().getSimpleName() + "-kafka"));
+  }
+
+  /** Starts a new cluster in a directory, which is emptied first. */
+  public void startIn(Path directory) throws Exception {
     jars = ClusterHarness.projectRoot().resolve(".ottla/kafka-clients/kafka");
     Programs.require(Files.exists(jars.resolve("installed")),
         "Apache Kafka is not installed. Run cluster-tests/kafka-clients/install.sh kafka");
-    home = ClusterHarness.place(context.getRequiredTestClass().getSimpleName() + "-kafka");
+    home = directory;
     ClusterHarness.deleteTree(home);
     TestCertificate.of("kafka").writeTo(home);
     Files.writeString(home.resolve("store.pem"),
@@ -189,6 +194,11 @@ public final class ApacheKafka implements BeforeAllCallback, AfterAllCallback {
 
   @Override
   public void afterAll(ExtensionContext context) throws IOException {
+    stop();
+  }
+
+  /** Kills all nodes, and deletes their records. */
+  public void stop() throws IOException {
     if (guard != null) {
       List.copyOf(processes.keySet()).forEach(this::kill);
       guard.close();

@@ -29,12 +29,17 @@ import org.apache.kafka.common.serialization.StringSerializer;
 
 /** One cluster, Apache Kafka or Ottla, as ordinary Kafka clients see it. */
 public final class KafkaSide implements AutoCloseable {
-  private final String servers;
+  private final Map<String, Object> connection;
   private final Admin admin;
 
   public KafkaSide(String servers) {
-    this.servers = servers;
-    this.admin = Admin.create(Map.of("bootstrap.servers", servers));
+    this(Map.of("bootstrap.servers", servers));
+  }
+
+  /** @param connection the settings that all clients need */
+  public KafkaSide(Map<String, Object> connection) {
+    this.connection = connection;
+    this.admin = Admin.create(connection);
   }
 
   public Admin admin() {
@@ -93,7 +98,7 @@ public final class KafkaSide implements AutoCloseable {
   }
 
   private Map<String, Object> settings(String... pairs) {
-    Map<String, Object> settings = new HashMap<>(Map.of("bootstrap.servers", servers));
+    Map<String, Object> settings = new HashMap<>(connection);
     for (int at = 0; at < pairs.length; at += 2) {
       settings.put(pairs[at], pairs[at + 1]);
     }

@@ -57,7 +57,7 @@ final class QueueWorkers implements AutoCloseable {
   /** Responses with a status that no worker should get. */
   final Queue<String> unexpected = new ConcurrentLinkedQueue<>();
   final AtomicInteger received = new AtomicInteger();
-  private final HttpClient client = HttpClient.newBuilder().version(HttpClient.Version.HTTP_1_1).build();
+  private final HttpClient client;
   private final List<String> queueUrls;
   private final Account account;
   private final Thread[] threads;
@@ -66,6 +66,7 @@ final class QueueWorkers implements AutoCloseable {
   QueueWorkers(List<String> queueUrls, Account account, int workers, long seed) {
     this.queueUrls = queueUrls;
     this.account = account;
+    this.client = account.httpClient();
     this.random = new Random(seed);
     this.threads = new Thread[workers];
   }

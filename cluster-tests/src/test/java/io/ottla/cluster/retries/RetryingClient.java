@@ -30,7 +30,7 @@ final class RetryingClient implements AutoCloseable {
   private static final Duration ATTEMPT = Duration.ofSeconds(8);
   private static final int RETRY_PAUSE_MS = 300;
 
-  private final HttpClient http = HttpClient.newBuilder().version(HttpClient.Version.HTTP_1_1).build();
+  private final HttpClient http;
   private final List<String> brokers;
   private final Account account;
   private final String topic;
@@ -44,6 +44,7 @@ final class RetryingClient implements AutoCloseable {
   RetryingClient(List<String> brokers, Account account, String topic, Duration patience) {
     this.brokers = brokers;
     this.account = account;
+    this.http = account.httpClient();
     this.topic = topic;
     this.patience = patience;
   }
@@ -83,7 +84,8 @@ final class RetryingClient implements AutoCloseable {
     String request = "POST " + path(number) + " HTTP/1.1\r\nHost: " + uri.getAuthority() + "\r\nIdempotency-Key: r"
         + number + credentials + "\r\nContent-Type: application/json\r\nContent-Length: " + body.length() + "\r\n\r\n"
         + body;
-    try (Socket socket = new Socket(uri.getHost(), uri.getPort())) {
+    try (Socket socket = account.connect(uri)) {
+      socket.setSoTimeout((int) ATTEMPT.toMillis()); // limits the TLS handshake
       socket.getOutputStream().write(request.getBytes(StandardCharsets.US_ASCII));
       abandoned.incrementAndGet();
     } catch (IOException e) {

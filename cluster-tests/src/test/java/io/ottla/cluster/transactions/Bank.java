@@ -53,7 +53,7 @@ final class Bank implements AutoCloseable {
   /** Counts the responses to atomic writes by error code. */
   final Map<String, Integer> responses = new ConcurrentSkipListMap<>();
 
-  private final HttpClient client = HttpClient.newBuilder().version(HttpClient.Version.HTTP_1_1).build();
+  private final HttpClient client;
   private final List<String> brokers;
   private final Account account;
   private final Duration patience;
@@ -61,6 +61,7 @@ final class Bank implements AutoCloseable {
   Bank(List<String> brokers, Account account, Duration patience) {
     this.brokers = brokers;
     this.account = account;
+    this.client = account.httpClient();
     this.patience = patience;
   }
 

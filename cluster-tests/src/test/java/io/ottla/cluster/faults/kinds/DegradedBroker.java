@@ -55,4 +55,9 @@ abstract class DegradedBroker implements Fault {
     return victims.stream().findFirst()
         .map(victim -> new Active(victims, 9_000 + context.random().nextInt(4_000), impairment.start(cluster, victim)));
   }
+
+  @Override
+  public boolean keepsProcesses() {
+    return true;
+  }
 }

@@ -36,6 +36,11 @@ final class DiskFaults {
       StorageFaults slow = new StorageFaults(false, 0, 50 + context.random().nextInt(1_450), false, false);
       return hold(context, apply(context, context.several(1), slow), node -> repair(context, node));
     }
+
+    @Override
+    public boolean keepsProcesses() {
+      return true;
+    }
   }
 
   /** Leaves no disk space. A controller may exit, but a broker must not. */

@@ -28,6 +28,11 @@ final class NetworkFaults {
     public Optional<Active> inject(FaultContext context) {
       return new NetworkFaults(context).cut(context.random());
     }
+
+    @Override
+    public boolean keepsProcesses() {
+      return true;
+    }
   }
 
   /** Delays the messages between some nodes. */
@@ -35,6 +40,11 @@ final class NetworkFaults {
     @Override
     public Optional<Active> inject(FaultContext context) {
       return new NetworkFaults(context).delay(context.random());
+    }
+
+    @Override
+    public boolean keepsProcesses() {
+      return true;
     }
   }
 

@@ -71,6 +71,11 @@ final class ProcessFaults {
             node::resume);
       });
     }
+
+    @Override
+    public boolean keepsProcesses() {
+      return true;
+    }
   }
 
   /** Sends SIGTERM to any node. */

@@ -7,6 +7,7 @@ import io.ottla.cluster.history.Outcome;
 import io.ottla.cluster.kit.Account;
 import io.ottla.cluster.kit.KafkaSocket;
 import java.io.IOException;
+import java.net.URI;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.List;
@@ -76,7 +77,7 @@ record DelayedCommit(RecordedGroup group, String member, ConsumerGroupMetadata i
     OffsetCommitRequestData data = new OffsetCommitRequestData().setGroupId(group.id())
         .setMemberId(identity.memberId()).setGenerationIdOrMemberEpoch(identity.generationId())
         .setTopics(List.of(topic));
-    try (KafkaSocket socket = new KafkaSocket(broker, member, TIMEOUT)) {
+    try (KafkaSocket socket = new KafkaSocket(account.connect(URI.create("kafka://" + broker)), member, TIMEOUT)) {
       if (!account.isAnonymous()) {
         authenticate(socket, account);
       }

@@ -3,6 +3,7 @@ package io.ottla.cluster.faults.records;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.ottla.cluster.faults.CheckedRun;
+import io.ottla.cluster.faults.RecordedTopics;
 import io.ottla.cluster.faults.RunOptions;
 import io.ottla.cluster.faults.Workload;
 import io.ottla.cluster.faults.WorkloadContext;
@@ -33,7 +34,7 @@ import org.apache.kafka.common.serialization.IntegerSerializer;
  */
 @Workload.Requires(kafka = true)
 final class WideWorkload implements Workload {
-  private static final String TOPIC_PREFIX = "wide-";
+  private static final String TOPIC_PREFIX = RecordedTopics.WIDE;
   private static final int BURST_PARTITIONS = 5;
   /** The longest time for which the thread pauses while it gives every producer one burst. */
   private static final int MAX_CYCLE_MS = 20_000;
@@ -91,10 +92,15 @@ final class WideWorkload implements Workload {
         new IntegerDeserializer(), new IntegerDeserializer())) {
       consumer.assign(partitions);
       Map<TopicPartition, Long> ends = consumer.endOffsets(partitions);
-      context.run().await("all partitions are read", () -> {
-        consumer.poll(Duration.ofMillis(200)).forEach(stored::add);
-        return ends.entrySet().stream().allMatch(end -> consumer.position(end.getKey()) >= end.getValue());
-      });
+      // After a long run, the downloads from the bucket take longer than one deadline.
+      while (ends.entrySet().stream().anyMatch(end -> consumer.position(end.getKey()) < end.getValue())) {
+        int before = stored.size();
+        context.run().await("more than " + before + " records are read", () -> {
+          consumer.poll(Duration.ofMillis(200)).forEach(stored::add);
+          return stored.size() > before
+              || ends.entrySet().stream().allMatch(end -> consumer.position(end.getKey()) >= end.getValue());
+        });
+      }
     }
     history.check(stored);
     assertThat(history.pairs()).as("producer-partition pairs").isEqualTo(writers.size() * options.widePartitions);

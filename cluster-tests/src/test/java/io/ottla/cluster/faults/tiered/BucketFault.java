@@ -49,4 +49,9 @@ abstract class BucketFault implements Fault {
   public boolean appliesTo(CheckedRun run) {
     return run.workload(TieredWorkload.class).isPresent();
   }
+
+  @Override
+  public boolean keepsProcesses() {
+    return true;
+  }
 }

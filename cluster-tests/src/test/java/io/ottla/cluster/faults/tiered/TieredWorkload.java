@@ -25,6 +25,9 @@ final class TieredWorkload implements Workload {
   private static final String AGE_MS = "6000";
   /** The flush interval of the other topics. Each upload costs CPU time in all nodes. */
   private static final String FLUSH_MS = "20000";
+  /** The flush intervals of a soak run, whose 1,000 partitions then upload about three segments per second. */
+  private static final String SOAK_FLUSH_MS = "60000";
+  private static final String WIDE_FLUSH_MS = "600000";
   private static final String TOPIC = "orders";
 
   private final CheckedRun run;
@@ -37,13 +40,19 @@ final class TieredWorkload implements Workload {
 
   @Override
   public void start() {
+    String flushMs = run.options().soak ? SOAK_FLUSH_MS : FLUSH_MS;
     // The defaults also reach the topics that clients create later, such as the repartition topics of Streams.
-    Map.of("log.remote.storage.enable", "true", "log.remote.backup.enable", "true", "log.remote.flush.ms", FLUSH_MS,
+    Map.of("log.remote.storage.enable", "true", "log.remote.backup.enable", "true", "log.remote.flush.ms", flushMs,
         "log.local.retention.ms", AGE_MS).forEach(run::configure);
     for (String topic : run.listTopics(run.cluster().brokers().getFirst())) {
-      if (!topic.startsWith(RecordedTopics.TEMPORARY) && !run.isCompacted(topic)) {
+      if (topic.equals(RecordedTopics.MIRRORED)) {
+        run.configureTopic(topic, Map.of("remote.storage.enable", "true", "file.delete.delay.ms", AGE_MS));
+      } else if (run.options().soak && topic.startsWith(RecordedTopics.WIDE)) {
+        run.configureTopic(topic,
+            Map.of("remote.storage.enable", "true", "segment.ms", WIDE_FLUSH_MS, "remote.flush.ms", WIDE_FLUSH_MS));
+      } else if (!topic.startsWith(RecordedTopics.TEMPORARY) && !run.isCompacted(topic)) {
         run.configureTopic(topic, Map.of("remote.storage.enable", "true", "segment.ms",
-            topic.equals(TOPIC) ? AGE_MS : FLUSH_MS, "file.delete.delay.ms", AGE_MS));
+            topic.equals(TOPIC) ? AGE_MS : flushMs, "file.delete.delay.ms", AGE_MS));
       }
     }
     run.configureTopic(TOPIC, "remote.flush.ms", AGE_MS);

@@ -73,6 +73,11 @@ final class StreamsWorkload implements Workload {
     public boolean appliesTo(CheckedRun run) {
       return run.workload(StreamsWorkload.class).isPresent();
     }
+
+    @Override
+    public boolean keepsProcesses() {
+      return true;
+    }
   }
 
   /** Also replaces the disk. The next instance has another transactional id, so the open transaction must time out. */

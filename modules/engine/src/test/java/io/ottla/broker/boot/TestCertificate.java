@@ -39,7 +39,7 @@ public record TestCertificate(Key key, X509Certificate certificate) {
       throws IOException, GeneralSecurityException, InterruptedException {
     Path store = Files.createTempDirectory("certificate").resolve("store.p12");
     Process keytool = new ProcessBuilder(List.of(Path.of(System.getProperty("java.home"), "bin", "keytool").toString(),
-        "-genkeypair", "-keyalg", "EC", "-alias", "one", "-dname", "CN=" + name, "-ext",
+        "-genkeypair", "-keyalg", "EC", "-groupname", "secp256r1", "-alias", "one", "-dname", "CN=" + name, "-ext",
         "san=dns:localhost,ip:127.0.0.1" + Stream.of(uris).map(",uri:"::concat).collect(Collectors.joining()),
         "-startdate", start, "-storetype", "PKCS12", "-keystore", store.toString(), "-storepass",
         PASSWORD)).inheritIO().start();

@@ -1,0 +1,45 @@
+package io.ottla.cluster.faults.soak;
+
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.stream.IntStream;
+
+/**
+ * Finds the resources that keep growing. It divides each series into thirds, and compares their medians, which ignore
+ * the peaks during faults. A series keeps growing if both steps exceed half of its tolerance.
+ */
+final class Growth {
+  private static final int PARTS = 3;
+
+  private Growth() {
+  }
+
+  /** Describes each series that keeps growing from the given minute on, or that has too few samples to tell. */
+  static List<String> of(List<Sample> samples, double fromMinute) {
+    Map<String, List<Sample>> series = new TreeMap<>();
+    samples.stream().filter(sample -> sample.minute() >= fromMinute).forEach(sample -> series
+        .computeIfAbsent(sample.measure().title + " of " + sample.series(), _ -> new ArrayList<>()).add(sample));
+    List<String> problems = new ArrayList<>(series.isEmpty() ? List.of("No resource was measured.") : List.of());
+    series.forEach((name, all) -> {
+      if (all.size() < PARTS) {
+        problems.add(name + " has only " + all.size() + " samples. Run for longer.");
+        return;
+      }
+      double[] medians = IntStream.range(0, PARTS)
+          .mapToDouble(part -> median(all.subList(part * all.size() / PARTS, (part + 1) * all.size() / PARTS)))
+          .toArray();
+      if (Math.min(medians[1] - medians[0], medians[2] - medians[1]) > all.getFirst().measure().tolerance / 2) {
+        problems.add(
+            String.format(Locale.ROOT, "%s keeps growing: %.1f, %.1f, %.1f", name, medians[0], medians[1], medians[2]));
+      }
+    });
+    return problems;
+  }
+
+  private static double median(List<Sample> samples) {
+    return samples.stream().mapToDouble(Sample::value).sorted().toArray()[(samples.size() - 1) / 2];
+  }
+}

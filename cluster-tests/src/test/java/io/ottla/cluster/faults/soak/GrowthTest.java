@@ -1,0 +1,33 @@
+package io.ottla.cluster.faults.soak;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.util.List;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.Test;
+
+class GrowthTest {
+  private static List<String> threads(double fromMinute, int... values) {
+    return Growth.of(IntStream.range(0, values.length)
+        .mapToObj(minute -> new Sample(minute, Sample.Measure.THREADS, "node 1", values[minute])).toList(), fromMinute);
+  }
+
+  @Test
+  void aSteadyRiseIsALeakEvenIfTheLastSampleIsLow() {
+    assertThat(threads(0, 50, 52, 54, 58, 60, 62, 66, 68, 40))
+        .containsExactly("Threads of node 1 keeps growing: 52.0, 60.0, 66.0");
+  }
+
+  @Test
+  void aWarmUpAPeakAndARiseBeforeTheLastRestartAreNoLeaks() {
+    assertThat(threads(0, 20, 40, 60, 80, 80, 80, 81, 81, 81)).isEmpty();
+    assertThat(threads(0, 50, 50, 50, 50, 200, 50, 50, 50, 900)).isEmpty();
+    assertThat(threads(6, 10, 20, 30, 40, 50, 60, 70, 70, 70)).isEmpty();
+  }
+
+  @Test
+  void tooFewSamplesProveNothing() {
+    assertThat(threads(0, 50, 50)).singleElement().asString().contains("only 2 samples");
+    assertThat(threads(9, 50, 50, 50)).containsExactly("No resource was measured.");
+  }
+}

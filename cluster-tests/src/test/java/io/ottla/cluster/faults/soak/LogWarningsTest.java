@@ -1,0 +1,28 @@
+package io.ottla.cluster.faults.soak;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.time.Instant;
+import java.util.List;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+class LogWarningsTest {
+  @ParameterizedTest
+  @CsvSource(delimiter = '|', textBlock = """
+      10:00:05 | WARN  | event=upload_failed reason="Cannot write s3://b/k" | 0
+      10:02:10 | WARN  | event=upload_failed reason="Cannot write s3://b/k" | 0
+      10:02:11 | WARN  | event=upload_failed reason="Cannot write s3://b/k" | 1
+      09:59:59 | WARN  | event=upload_failed reason="Cannot write s3://b/k" | 1
+      10:00:05 | WARN  | event=upload_failed reason="NullPointerException"  | 1
+      10:00:05 | WARN  | event=broker_fenced broker=101                     | 1
+      10:00:05 | ERROR | A library has failed                               | 1
+      10:00:05 | INFO  | event=broker_unfenced broker=101                   | 0
+      """)
+  void aWarningNeedsARecentFaultThatCanCauseIt(String time, String level, String message, int unexplained) {
+    LogWarnings warnings = new LogWarnings(List.of(new LogWarnings.Injected("BUCKET_FAILS",
+        Instant.parse("2030-01-01T10:00:00Z"), Instant.parse("2030-01-01T10:00:10Z"))));
+    warnings.add("node-101.log", "2030-01-01T%s.000Z %-5s [a thread] Logger %s".formatted(time, level, message));
+    assertThat(warnings.unexplained()).hasSize(unexplained);
+  }
+}

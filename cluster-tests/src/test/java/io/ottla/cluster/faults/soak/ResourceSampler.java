@@ -1,0 +1,96 @@
+package io.ottla.cluster.faults.soak;
+
+import io.ottla.cluster.ageing.NodeProbe;
+import io.ottla.cluster.ageing.NodeProbe.Usage;
+import io.ottla.cluster.faults.CheckedRun;
+import io.ottla.cluster.faults.soak.Sample.Measure;
+import io.ottla.cluster.kit.ClusterHarness;
+import io.ottla.cluster.kit.Node;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.concurrent.Executors;
+import java.util.concurrent.ScheduledExecutorService;
+import java.util.concurrent.TimeUnit;
+
+/** Measures each ready node periodically with the probes of the ageing test. Read the results after closing it. */
+final class ResourceSampler implements AutoCloseable {
+  private static final double MIB = 1 << 20;
+  private static final int LISTED_CLASSES = 15;
+
+  private final ClusterHarness cluster;
+  private final Timeline timeline;
+  private final long intervalMs;
+  private final ScheduledExecutorService thread = Executors.newSingleThreadScheduledExecutor();
+  private final List<Sample> samples = new ArrayList<>();
+  private final Map<Integer, Heaps> heaps = new TreeMap<>();
+
+  /** The first and the last live objects of a node's latest process, by class. */
+  private record Heaps(long pid, Map<String, Usage> first, Map<String, Usage> last) {
+    long growth(String type) {
+      return last.getOrDefault(type, Usage.NONE).bytes() - first.getOrDefault(type, Usage.NONE).bytes();
+    }
+  }
+
+  ResourceSampler(ClusterHarness cluster, Timeline timeline, long intervalMs) {
+    this.cluster = cluster;
+    this.timeline = timeline;
+    this.intervalMs = intervalMs;
+    var _ = thread.scheduleAtFixedRate(
+        () -> cluster.nodes().stream().filter(cluster.internal()::isReady).forEach(this::measure), 0, intervalMs,
+        TimeUnit.MILLISECONDS);
+  }
+
+  private void measure(Node node) {
+    NodeProbe probe = new NodeProbe(node);
+    try {
+      long pid = node.pid();
+      add(node, Measure.THREADS, probe.threads());
+      add(node, Measure.DESCRIPTORS, probe.descriptors());
+      add(node, Measure.DISK, probe.diskBytes() / MIB);
+      Map<String, Usage> heap = probe.heap();
+      add(node, Measure.HEAP, heap.values().stream().mapToLong(Usage::bytes).sum() / MIB);
+      heaps.merge(node.id(), new Heaps(pid, heap, heap),
+          (old, now) -> old.pid() == pid ? new Heaps(pid, old.first(), heap) : now);
+    } catch (IOException | UncheckedIOException | IllegalStateException | NumberFormatException e) {
+      // A fault has stopped the node or wiped its disk. Growth rejects a run with too few samples.
+      CheckedRun.log("cannot measure " + node + ": " + e.toString().lines().findFirst().orElse(""));
+    } catch (InterruptedException e) {
+      Thread.currentThread().interrupt();
+    }
+  }
+
+  private void add(Node node, Measure measure, double value) {
+    samples.add(new Sample(timeline.now(), measure, "node " + node.id(), value));
+  }
+
+  long intervalMs() {
+    return intervalMs;
+  }
+
+  List<Sample> samples() {
+    return samples;
+  }
+
+  /** Lists the classes whose live objects have grown most in each node's last process. */
+  List<String> grownClasses() {
+    List<String> lines = new ArrayList<>();
+    heaps.forEach((id, heap) -> {
+      if (cluster.nodes().stream().anyMatch(node -> node.id() == id)) {
+        heap.last().keySet().stream().sorted(Comparator.comparingLong(heap::growth).reversed()).limit(LISTED_CLASSES)
+            .forEach(type -> lines.add("node " + id + " " + type + ": from "
+                + heap.first().getOrDefault(type, Usage.NONE) + " to " + heap.last().get(type)));
+      }
+    });
+    return lines;
+  }
+
+  @Override
+  public void close() {
+    thread.close();
+  }
+}

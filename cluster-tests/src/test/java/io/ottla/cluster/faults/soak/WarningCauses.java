@@ -1,0 +1,61 @@
+package io.ottla.cluster.faults.soak;
+
+import java.util.List;
+import java.util.regex.Pattern;
+
+/** The warnings and errors that each fault can cause. A message that is not listed fails the soak run. */
+final class WarningCauses {
+  /** The pseudo fault that covers the start of the cluster and of its clients. */
+  static final String START = "START";
+
+  private static final String KILLS = "KILL|KILL_LEADER|KILL_ACTIVE|KILL_MANY|KILL_ALL|FAILOVER|POWER_CUT|FORCE_FAILS"
+      + "|DISK_FULL|WIPE|DESTROY_BROKER|REASSIGN_INTERNAL";
+  private static final String STARTS = KILLS + "|TERM|RESTART_ALL|ADD_BROKER|" + START;
+  /** The faults that make a node unavailable or slow. */
+  private static final String OUTAGES =
+      STARTS + "|STOP|PAUSES|CUT|LATE|UNREACHABLE|SLOW_LINK|SLOW_DISK|SLOW_FLUSHES|HUNG_DISK";
+  private static final String BUCKET = "BUCKET_FAILS|BUCKET_HANGS";
+  private static final String BUCKET_WORK =
+      "event=(upload|copy|remote_deletion|remote_read|cluster_checkpoint|cluster_checkpoint_prune|bucket_check)_failed";
+
+  private static final List<Rule> RULES = List.of(
+      new Rule("event=(faults_enabled|storage_faults flushDelayMs)", STARTS),
+      new Rule("event=(storage|call)_faults", OUTAGES),
+      new Rule("event=stall ", ".*"), // the full collection that measures the heap pauses a node too
+      new Rule(
+          "event=(balance_paused|peer_unreachable|controller_unreachable|broker_fenced|broker_degraded|partitions_offline"
+              + "|leadership_resigned|markers_delayed|change_not_applied_everywhere|producer_ids_not_given) ",
+          OUTAGES),
+      new Rule("event=metadata_answer_refused reason=\"commit index \\d+ is behind", OUTAGES),
+      new Rule("event=kafka_connection_closed reason=metadata_failed", OUTAGES),
+      new Rule("event=kafka_connection_closed reason=tls_handshake .*handshake took more than", OUTAGES),
+      new Rule("event=node_tls_failed .*handshake timed out", OUTAGES),
+      new Rule("event=(kafka_connection_closed reason=disk_hung|metadata_deferred )",
+          "HUNG_DISK|SLOW_DISK|SLOW_FLUSHES"),
+      new Rule("event=(coordinator_not_loaded|dead_letter_not_written) .*The coordinator (is starting|has moved|moved)",
+          OUTAGES + "|REASSIGN"),
+      new Rule("event=torn_tail_cut", KILLS),
+      new Rule("event=stray_log_set_aside", STARTS),
+      new Rule("event=broker_lost", "DESTROY_BROKER"),
+      new Rule("event=alarm kind=LOG_DIRECTORY_FULL", "DISK_FULL"),
+      new Rule(BUCKET_WORK + ".*s3://", BUCKET),
+      new Rule(BUCKET_WORK + ".*controller", OUTAGES),
+      new Rule("event=mirror_(copy|sync)_failed", OUTAGES + "|SOURCE_HANGS"));
+
+  /** @param message a pattern for the start of the message */
+  private record Rule(Pattern message, Pattern faults) {
+    Rule(String message, String faults) {
+      this(Pattern.compile(message), Pattern.compile(faults));
+    }
+  }
+
+  private WarningCauses() {
+  }
+
+  /** Returns whether one of the faults can cause the message. */
+  static boolean explain(String message, List<String> faults) {
+    return RULES.stream().anyMatch(
+        rule -> rule.message().matcher(message).lookingAt()
+            && faults.stream().anyMatch(rule.faults().asMatchPredicate()));
+  }
+}
