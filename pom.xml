@@ -55,7 +55,7 @@
     <!-- Spring Boot 3.5 no longer receives free patches, so these properties select the latest patch releases of its
          dependencies. -->
     <tomcat.version>10.1.63</tomcat.version>
-    <netty.version>4.1.141.Final</netty.version>
+    <netty.version>4.1.142.Final</netty.version>
     <jackson-bom.version>2.21.10</jackson-bom.version>
     <logback.version>1.5.38</logback.version>
     <slf4j.version>2.0.20</slf4j.version>
@@ -82,12 +82,12 @@
     <lit.version>3.3.3</lit.version>
     <uplot.version>1.6.30</uplot.version>
     <!-- kafka-clients uses the same libraries. They decode the batches of clients, so keep them newer than Kafka's. -->
-    <zstd.version>1.5.7-28</zstd.version>
+    <zstd.version>1.5.7-29</zstd.version>
     <lz4.version>1.14.1</lz4.version>
-    <snappy.version>1.1.10.12</snappy.version>
+    <snappy.version>1.1.10.13</snappy.version>
     <kafka.version>4.4.0</kafka.version>
     <jopt-simple.version>5.0.4</jopt-simple.version>
-    <archunit.version>1.5.0</archunit.version>
+    <archunit.version>1.5.1</archunit.version>
     <wiremock.version>3.13.2</wiremock.version>
     <standardwebhooks.version>1.3.0</standardwebhooks.version>
     <kubernetes-model.version>6.14.0</kubernetes-model.version>
@@ -96,7 +96,7 @@
     <helm-java.version>0.0.21</helm-java.version>
 
     <error-prone.version>2.52.0</error-prone.version>
-    <nullaway.version>0.14.3</nullaway.version>
+    <nullaway.version>0.14.4</nullaway.version>
     <formatter.version>2.29.0</formatter.version>
     <toolchains-plugin.version>3.3.0</toolchains-plugin.version>
     <enforcer-plugin.version>3.7.0</enforcer-plugin.version>
