@@ -131,6 +131,22 @@ class TypedTopicsTest {
   }
 
   @Test
+  void aCopyUsesTheDefaultMessageIfTheTargetLacksThatOfTheRecord() throws IOException {
+    SERVER.answer("/subjects/t-value/versions/latest", "{\"schemaType\":\"PROTOBUF\"}");
+    SERVER.stubFor(post(urlPathEqualTo("/topics/t")).withQueryParam("value_message", equalTo("v1.Order"))
+        .willReturn(okJson("{\"error_code\":42207,\"message\":\"no such message\"}").withStatus(422)));
+    String input = line(0, "\"key\":null,\"value\":{},\"value_schema_id\":1,\"value_message\":\"v1.Order\"");
+
+    assertThat(produce(input + "\n" + input, "--partition 0")).containsExactly(
+        "&encode=value&value_schema_id=latest&value_message=v1.Order - {} 0", "&encode=value - {} 0",
+        "&encode=value - {} 0");
+    assertThat(SERVER.run(new Cli(home).input(input), "produce", "t").err()).containsOnlyOnce("its default message");
+    Outcome explicit = SERVER.run(new Cli(home).input(input), "produce", "t", "--value-message", "v1.Order");
+    assertThat(explicit.exitCode()).isNotEqualTo(ExitCode.OK);
+    assertThat(explicit.err()).contains("no such message");
+  }
+
+  @Test
   void produceSelectsTheEncodedPartsAndTheirSchemas() throws IOException {
     assertThat(produce("{}", "--raw")).containsExactly(" - {} 0");
     describe("key,value", 4);

@@ -158,6 +158,11 @@ public final class ClusterClient {
     return call(new Call(method, path, JSON, JSON, bytes), false, limit);
   }
 
+  /** Shows a warning of the CLI in the same way as those of the server. */
+  public void warn(String text) {
+    warnings.accept(text);
+  }
+
   private void reportWarnings(HttpHeaders headers) {
     headers.allValues("Warning").forEach(text -> warnings.accept(text.replaceFirst("^299 - ", "")));
   }

@@ -6,6 +6,7 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.function.BooleanSupplier;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -76,9 +77,16 @@ public record Encoding(@Nullable Schema key, @Nullable Schema value) {
     return List.copyOf(runs);
   }
 
-  /** Returns the query parameters for the run that starts with this record, each after an ampersand. */
-  String query(InputRecord first) {
-    Encoding needed = of(first);
+  /**
+   * Returns the query parameters for the run that starts with this record, in the order in which to try them. The later
+   * ones omit the messages that the record names, for a target that has other messages.
+   */
+  List<String> queries(InputRecord first) {
+    return Stream.of(of(first), of(first, null, first.valueMessage()), of(first, first.keyMessage(), null),
+        of(first, null, null)).map(Encoding::query).distinct().toList();
+  }
+
+  private static String query(Encoding needed) {
     Schema keys = needed.key();
     Schema values = needed.value();
     if (keys == null && values == null)
@@ -89,9 +97,13 @@ public record Encoding(@Nullable Schema key, @Nullable Schema value) {
   }
 
   private Encoding of(InputRecord input) {
+    return of(input, input.keyMessage(), input.valueMessage());
+  }
+
+  private Encoding of(InputRecord input, @Nullable String keyMessage, @Nullable String valueMessage) {
     return new Encoding(
-        key == null || isEncoded(input, "key", input.key()) ? null : key.orMessage(input.keyMessage()),
-        value == null || isEncoded(input, "value", input.value()) ? null : value.orMessage(input.valueMessage()));
+        key == null || isEncoded(input, "key", input.key()) ? null : key.orMessage(keyMessage),
+        value == null || isEncoded(input, "value", input.value()) ? null : value.orMessage(valueMessage));
   }
 
   /** JSON never starts with the byte 0, which starts the wire format. */

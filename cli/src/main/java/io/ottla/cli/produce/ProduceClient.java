@@ -18,9 +18,12 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.UUID;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicLong;
 import org.jspecify.annotations.Nullable;
 
@@ -38,6 +41,7 @@ final class ProduceClient {
   private static final int UNPROCESSABLE = 422;
   private static final int LEVEL_TOO_LOW = 40901;
   private static final int KEY_IN_USE = 40910;
+  private static final int SCHEMA_UNAVAILABLE = 42207;
   /** Added to the client's timeout, so that the server times out first and its own response arrives. */
   private static final Duration MARGIN = Duration.ofSeconds(5);
   private final ClusterClient client;
@@ -46,6 +50,8 @@ final class ProduceClient {
   private final boolean usesKeys;
   private final Encoding encoding;
   private final AtomicLong requests = new AtomicLong();
+  private final Set<String> unavailablePaths = ConcurrentHashMap.newKeySet();
+  private final AtomicBoolean hasWarned = new AtomicBoolean();
   private volatile @Nullable Duration statedWindow;
 
   /** @param usesKeys whether every request has an {@code Idempotency-Key} */
@@ -61,9 +67,10 @@ final class ProduceClient {
   /**
    * An encoded request. If it has an idempotency key, sending it several times writes each record at most once.
    *
+   * @param calls the alternatives for {@link Encoding#queries}, which have the same body and key
    * @param number counts the requests of this client
    */
-  record Request(List<InputRecord> records, Call call, long number) {}
+  record Request(List<InputRecord> records, List<Call> calls, long number) {}
 
   /** Returns how many requests this client has created after the given one. */
   long requestsAfter(Request request) {
@@ -87,20 +94,41 @@ final class ProduceClient {
 
   /** Encodes a request for records of one run, with a new idempotency key if keys are in use. */
   Request request(List<InputRecord> records) {
-    Call call = new Call("POST", path + encoding.query(records.getFirst()), ClusterClient.V2, BINARY, body(records));
-    return new Request(records, usesKeys ? call.with("Idempotency-Key", UUID.randomUUID().toString()) : call,
-        requests.incrementAndGet());
+    byte[] body = body(records);
+    Map<String, String> headers = usesKeys ? Map.of("Idempotency-Key", UUID.randomUUID().toString()) : Map.of();
+    List<Call> calls = encoding.queries(records.getFirst()).stream()
+        .map(query -> new Call("POST", path + query, ClusterClient.V2, BINARY, body, headers, false)).toList();
+    return new Request(records, calls, requests.incrementAndGet());
   }
 
   /** Sends the request once, to one server. A caller rotates through the servers with {@code serverOffset}. */
   Delivery send(Request request, int serverOffset) throws InterruptedException {
     if (usesKeys)
       client.refreshBrokers();
-    return switch (client.attempt(request.call(), serverOffset, client.timeout().plus(MARGIN))) {
+    return switch (attempt(request.calls(), serverOffset)) {
       case Result.Responded(var reply) -> classify(reply, request.records().size());
       case Result.NotSent(var reason) -> new Delivery.NotWritten(reason);
       case Result.NoResponse(var reason) -> new Delivery.Unknown(reason);
     };
+  }
+
+  /**
+   * Tries the next call while the broker lacks a message that a call names. Such a call has written nothing. Retries
+   * skip it, because its key may then belong to another call.
+   */
+  private Result attempt(List<Call> calls, int serverOffset) throws InterruptedException {
+    Duration limit = client.timeout().plus(MARGIN);
+    for (Call call : calls.subList(0, calls.size() - 1)) {
+      if (!unavailablePaths.contains(call.path())) {
+        Result result = client.attempt(call, serverOffset, limit);
+        if (!(result instanceof Result.Responded(var reply) && reply.errorCode() == SCHEMA_UNAVAILABLE))
+          return result;
+        unavailablePaths.add(call.path());
+        if (!hasWarned.getAndSet(true))
+          client.warn("the topic's schema lacks a message that the input names, so its default message is used");
+      }
+    }
+    return client.attempt(calls.getLast(), serverOffset, limit);
   }
 
   /** Returns null without the header, and for the value 0, with which a cluster states that it knows no window. */

@@ -16,7 +16,7 @@ class EncodingTest {
 
     assertThat(encoding.runs(List.of(json, json, prefixed, withHeader, json)))
         .containsExactly(List.of(json, json), List.of(prefixed, withHeader), List.of(json));
-    assertThat(encoding.query(json)).isEqualTo("&encode=value");
-    assertThat(encoding.query(withHeader)).isEmpty();
+    assertThat(encoding.queries(json).getFirst()).isEqualTo("&encode=value");
+    assertThat(encoding.queries(withHeader).getFirst()).isEmpty();
   }
 }
