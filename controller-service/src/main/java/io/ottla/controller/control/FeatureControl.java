@@ -65,12 +65,13 @@ final class FeatureControl {
     check(image.level(), wanted, nodes);
     return request.validateOnly()
         ? Decision.accept(List.of(), new UpdateFeaturesResponse(wanted, newest, nodes, 0), image.index())
-        : Decision.accept(upgradeRecords(image.level(), wanted),
+        : Decision.accept(upgradeRecords(image, wanted),
             new UpdateFeaturesResponse(wanted, newest, nodes, image.index() + 1), image.index());
   }
 
   /** Returns the records that raise the level, and that keep the former behavior where a new default differs. */
-  static List<MetadataRecord> upgradeRecords(int level, int wanted) {
+  static List<MetadataRecord> upgradeRecords(MetadataImage image, int wanted) {
+    int level = image.level();
     List<MetadataRecord> records = new ArrayList<>();
     records.add(new FeatureLevel(MetadataLevel.FEATURE, wanted));
     // The operators of an existing cluster may rely on the time at which records are deleted, and on the placement.
@@ -82,6 +83,11 @@ final class FeatureControl {
       records.add(clusterSetting(ClusterConfigs.SHARE_RETENTION_HOLD.name(), "true"));
       records.add(clusterSetting(ClusterConfigs.COUNT_MAP_ENTRIES.name(), "true"));
       records.add(clusterSetting(DegradationConfigs.ENABLE.name(), "false"));
+      records.add(clusterSetting(ClusterConfigs.UNNAMED_RETRY_ORDER.name(), "true"));
+      long highestId = image.registry().nextId() - 1;
+      if (highestId > 0) {
+        records.add(clusterSetting(ClusterConfigs.FIRST_MESSAGE_MAX_ID.name(), Long.toString(highestId)));
+      }
     }
     return records;
   }

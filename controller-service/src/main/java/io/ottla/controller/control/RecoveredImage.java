@@ -58,7 +58,7 @@ public final class RecoveredImage {
   static List<MetadataRecord> records(MetadataImage copy, long epoch, long index) {
     List<MetadataRecord> records = new ArrayList<>();
     if (copy.level() < MetadataLevel.RELEASE_0_3) {
-      records.addAll(FeatureControl.upgradeRecords(copy.level(), MetadataLevel.RELEASE_0_3));
+      records.addAll(FeatureControl.upgradeRecords(copy, MetadataLevel.RELEASE_0_3));
     }
     records.addAll(QuorumRecovery.recordsOfStart(epoch));
     copy.forEachPartition((topic, number, state) -> records

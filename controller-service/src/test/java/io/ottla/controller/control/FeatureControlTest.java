@@ -9,6 +9,7 @@ import io.ottla.common.metadata.MetadataLevel;
 import io.ottla.common.metadata.MetadataRecord;
 import io.ottla.common.metadata.MetadataRecord.ConfigRecord;
 import io.ottla.common.metadata.MetadataRecord.UnregisterBroker;
+import io.ottla.common.metadata.registry.SchemaType;
 import io.ottla.common.metadata.settings.ClusterConfigs;
 import io.ottla.common.wire.admin.AlterSecurityRequest;
 import io.ottla.common.wire.admin.AlterTopicConfigsRequest;
@@ -20,6 +21,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.UUID;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 
@@ -170,6 +172,18 @@ class FeatureControlTest {
   }
 
   @Test
+  void theSchemasOfAnUpgradedClusterKeepTheirDefaultMessages() {
+    update(4, false, CONTROLLER);
+    append(List.of(
+        new MetadataRecord.RegisteredSchemaRecord(7, new UUID(7, 7), SchemaType.PROTOBUF, "message A {}", List.of(),
+            null),
+        new MetadataRecord.SubjectVersionRecord("s", 1, 7)));
+
+    update(5, false, CONTROLLER);
+    assertThat(control.speculative().clusterConfig("schema.registry.first.message.max.id")).contains("7");
+  }
+
+  @Test
   void theShareGroupsOfAnUpgradedClusterKeepHoldingRetention() {
     update(4, false, CONTROLLER);
     assertThat(control.speculative().clusterConfig("share.retention.hold.enable")).isEmpty();
@@ -177,5 +191,7 @@ class FeatureControlTest {
     update(5, false, CONTROLLER);
     assertThat(control.speculative().clusterConfig("share.retention.hold.enable")).contains("true");
     assertThat(control.speculative().clusterConfig("broker.degraded.enable")).contains("false");
+    assertThat(control.speculative().clusterConfig("unnamed.client.retry.order.enable")).contains("true");
+    assertThat(control.speculative().clusterConfig("schema.registry.first.message.max.id")).isEmpty();
   }
 }

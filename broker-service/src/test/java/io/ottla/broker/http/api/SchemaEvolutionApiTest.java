@@ -172,6 +172,33 @@ class SchemaEvolutionApiTest {
   }
 
   @Test
+  void theDefaultMessageFromBeforeAnUpgradeStays() throws Exception {
+    protobuf(ORDER);
+    protobuf(CUSTOMER + ORDER);
+    cluster.change(
+        List.of(new MetadataRecord.ConfigRecord(ConfigResource.CLUSTER, "schema.registry.first.message.max.id", "2")));
+    post(200, BODY, JSON, "{'id':'7'}");
+    protobuf("message Note { string id = 9; }" + CUSTOMER + ORDER);
+    post(200, BODY, JSON, "{'id':'7'}");
+    retire("orders-value", 1);
+    retire("orders-value", 2);
+    post(200, BODY, JSON, "{'id':'7'}");
+    assertThat(values()).containsExactly("000000000200120137", "00000000030202120137", "00000000030202120137");
+  }
+
+  @Test
+  void belowLevel5TheDefaultMessageIsTheFirstOfTheLatestVersion() throws Exception {
+    cluster.reset();
+    cluster.change(List.of(new MetadataRecord.FeatureLevel(MetadataLevel.FEATURE, MetadataLevel.RELEASE_0_3)));
+    cluster.producer = broker.gateway(cluster);
+    set("value.schema.validation", "full");
+    protobuf(ORDER);
+    protobuf(CUSTOMER + ORDER);
+    post(200, BODY, JSON, "{'id':'7'}");
+    assertThat(values()).containsExactly("000000000200120137");
+  }
+
+  @Test
   void aRemovedMessageIsEncodedWithAVersionThatHasIt() throws Exception {
     protobuf(ORDER + CUSTOMER);
     protobuf(ORDER);

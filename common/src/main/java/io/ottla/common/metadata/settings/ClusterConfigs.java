@@ -59,6 +59,18 @@ public final class ClusterConfigs {
           + "generated code does.")
       .since(MetadataLevel.RELEASE_0_4);
 
+  public static final ConfigKey FIRST_MESSAGE_MAX_ID = ConfigKey.number("schema.registry.first.message.max.id",
+      "schema.registry.first.message.max.id", 0, 0, Integer.MAX_VALUE, "a schema id",
+      "The highest id of a Protobuf version whose own first message is the default for values, instead of the default "
+          + "message of the earlier versions.")
+      .since(MetadataLevel.RELEASE_0_4);
+
+  public static final ConfigKey UNNAMED_RETRY_ORDER = ConfigKey.flag("unnamed.client.retry.order.enable",
+      "unnamed.client.retry.order.enable",
+      "Whether the broker waits for the retries of every Kafka producer that sends no library name and is not "
+          + "idempotent, to keep its batches in order.")
+      .since(MetadataLevel.RELEASE_0_4);
+
   public static final ConfigKey SHARE_RETENTION_HOLD = ConfigKey.flag("share.retention.hold.enable",
       "share.retention.hold.enable",
       "Whether retention and compaction wait for the queues that share consumers create from now on.")
@@ -76,8 +88,8 @@ public final class ClusterConfigs {
 
   /** The dynamic settings that have a built-in default and exist only for the whole cluster. */
   private static final List<ConfigKey> KEYS = Stream.concat(BalanceConfigs.KEYS.stream(), Stream.of(REPLICA_SELECTOR,
-      ThrottleConfigs.RATE, SCHEMA_REGISTRY_MAX_BYTES, COUNT_MAP_ENTRIES, SHARE_RETENTION_HOLD,
-      DegradationConfigs.ENABLE, DegradationConfigs.LATENCY_MS, DELETE_TOPIC_ENABLE,
+      ThrottleConfigs.RATE, SCHEMA_REGISTRY_MAX_BYTES, COUNT_MAP_ENTRIES, FIRST_MESSAGE_MAX_ID, UNNAMED_RETRY_ORDER,
+      SHARE_RETENTION_HOLD, DegradationConfigs.ENABLE, DegradationConfigs.LATENCY_MS, DELETE_TOPIC_ENABLE,
       ConfigKey.flag(AUTO_CREATE_TOPICS, AUTO_CREATE_TOPICS, "Whether a topic is created on first use.")
           .since(MetadataLevel.KAFKA_PROTOCOL)))
       .toList();

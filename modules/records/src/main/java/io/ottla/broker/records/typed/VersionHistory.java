@@ -5,12 +5,16 @@ import io.ottla.broker.registry.ResolvedSchema;
 import io.ottla.broker.registry.SubjectSchema;
 import io.ottla.broker.registry.format.InvalidPayloadException;
 import io.ottla.common.error.OttlaException;
+import io.ottla.common.metadata.MetadataImage;
+import io.ottla.common.metadata.MetadataLevel;
 import io.ottla.common.metadata.registry.SchemaType;
 import io.ottla.common.metadata.registry.SubjectVersion;
+import io.ottla.common.metadata.settings.ClusterConfigs;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.NavigableMap;
 import java.util.Optional;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
@@ -55,12 +59,15 @@ final class VersionHistory {
 
   /**
    * Returns the path of a Protobuf version's default message. That is the first message of the subject's oldest version
-   * whose first message is still defined. Soft-deleted versions count, so that retiring one changes nothing.
+   * whose first message is still defined. Soft-deleted versions count, so that retiring one changes nothing. The
+   * versions before the {@linkplain #firstDecidingVersion first deciding one} do not count.
    */
   List<Integer> defaultMessage(SubjectSchema current) {
     int searched = 0;
-    for (SubjectVersion one : schemas.image().scope(current.subject()).versions().values()) {
-      if (one.version() >= current.version() || searched++ == MAX_VERSIONS) {
+    NavigableMap<Integer, SubjectVersion> versions =
+        schemas.image().scope(current.subject()).versions().headMap(current.version(), true);
+    for (SubjectVersion one : versions.tailMap(firstDecidingVersion(versions), true).values()) {
+      if (one.version() == current.version() || searched++ == MAX_VERSIONS) {
         break;
       }
       Optional<List<Integer>> path =
@@ -70,6 +77,26 @@ final class VersionHistory {
       }
     }
     return current.schema().parsed().messagePath(null);
+  }
+
+  /**
+   * Below metadata level 5, the default is the first message of the latest live version. Producers can rely on that,
+   * so the newest version from that time keeps deciding. Returns 0 if there is none.
+   */
+  private int firstDecidingVersion(NavigableMap<Integer, SubjectVersion> versions) {
+    MetadataImage image = schemas.metadata();
+    int maxId = image.level() < MetadataLevel.RELEASE_0_4 ? Integer.MAX_VALUE
+        : Integer.parseInt(image.clusterSetting(ClusterConfigs.FIRST_MESSAGE_MAX_ID));
+    int deleted = 0;
+    for (SubjectVersion one : versions.descendingMap().values()) {
+      if (one.id() <= maxId) {
+        if (!one.deleted()) {
+          return one.version();
+        }
+        deleted = Math.max(deleted, one.version());
+      }
+    }
+    return deleted;
   }
 
   private static Optional<List<Integer>> path(ResolvedSchema schema, String message) {

@@ -5,6 +5,9 @@ import static org.apache.kafka.common.protocol.Errors.NOT_ENOUGH_REPLICAS;
 import static org.apache.kafka.common.protocol.Errors.NOT_LEADER_OR_FOLLOWER;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.ottla.common.metadata.ConfigResource;
+import io.ottla.common.metadata.MetadataLevel;
+import io.ottla.common.metadata.MetadataRecord;
 import java.util.ArrayDeque;
 import java.util.Queue;
 import java.util.concurrent.CompletableFuture;
@@ -15,6 +18,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.EnumSource;
 
 /** The broker does not wait for the retries of a producer such as kafkajs, whose attempts all differ. */
@@ -26,6 +30,7 @@ class UnrecognizableRetriesTest {
 
   @BeforeEach
   void start() {
+    broker.metadata.add(new MetadataRecord.FeatureLevel(MetadataLevel.FEATURE, MetadataLevel.RELEASE_0_4));
     broker.create("t", 1);
     broker.create("other", 1);
     broker.sharesFlushes = false;
@@ -63,6 +68,20 @@ class UnrecognizableRetriesTest {
     Outage.TOO_FEW_REPLICAS.end(broker, "t");
     assertThat(send("t", "b")).isCompletedWithValue(NONE);
     assertThat(broker.values("t")).containsExactly("b");
+  }
+
+  @ParameterizedTest
+  @CsvSource({"false, NOT_LEADER_OR_FOLLOWER", "true, NONE"})
+  void anUpgradedClusterAwaitsTheRetryOfAClientWithoutALibraryName(boolean hasName, Errors overtaking) {
+    broker.metadata
+        .add(new MetadataRecord.ConfigRecord(ConfigResource.CLUSTER, "unnamed.client.retry.order.enable", "true"));
+    client.hasLibraryName = hasName;
+    Outage.TOO_FEW_REPLICAS.begin(broker, "t");
+    var rejected = send("t", "a");
+    assertThat(rejected.isDone()).isEqualTo(hasName);
+    assertThat(await(rejected)).isEqualTo(NOT_ENOUGH_REPLICAS);
+    Outage.TOO_FEW_REPLICAS.end(broker, "t");
+    assertThat(await(send("t", "b"))).isEqualTo(overtaking);
   }
 
   @Test
