@@ -59,6 +59,8 @@ public final class PeerClient implements AutoCloseable {
   private static final Duration IDLE = Duration.ofSeconds(60);
   /** How long a request over TLS continues in the background after its caller has timed out. */
   private static final Duration LATE_TIMEOUT = Duration.ofSeconds(5);
+  /** How long after a response a connection counts as live. */
+  private static final Duration RECENTLY = Duration.ofSeconds(2);
 
   private final WebClient client;
   private final ConnectionProvider connections;
@@ -68,6 +70,7 @@ public final class PeerClient implements AutoCloseable {
   private final boolean encrypted;
   private final PeerSession session;
   private volatile @Nullable RecoveryFence fence;
+  private volatile long respondedNanos = System.nanoTime() - RECENTLY.toNanos();
 
   /**
    * Creates a client for one peer.
@@ -127,6 +130,14 @@ public final class PeerClient implements AutoCloseable {
   /** Returns the peer's address, for log messages. */
   public String address() {
     return baseUrl;
+  }
+
+  /**
+   * Returns whether the peer has responded over TLS recently, also after a request's timeout. The peer is then only
+   * slow, and the handshakes of new connections would slow both nodes further.
+   */
+  public boolean hasLiveTlsConnection() {
+    return encrypted && System.nanoTime() - respondedNanos < RECENTLY.toNanos();
   }
 
   /** Posts a wire message as JSON. The future fails only with a {@link PeerException}. */
@@ -217,7 +228,7 @@ public final class PeerClient implements AutoCloseable {
               .collect(() -> new ResponseBody(response.headers().contentLength().orElse(0), memory), ResponseBody::add)
               .map(body -> new PeerResponse(response.statusCode().value(), body.whole()))
               .flatMap(reply -> verified(signature, reply, response.headers().asHttpHeaders())));
-    }, PeerResponse::status, sendState::refused));
+    }, PeerResponse::status, sendState::refused)).doOnNext(_ -> respondedNanos = System.nanoTime());
     return (encrypted ? outliving(exchange, timeout, sendState) : exchange).timeout(timeout)
         .contextWrite(PeerClient::ignoreLateFailures)
         .onErrorMap(error -> !(error instanceof PeerException), error -> failure(error, sendState)).toFuture();

@@ -2,6 +2,7 @@ package io.ottla.common.http;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.awaitility.Awaitility.await;
 
 import io.ottla.common.fault.NodeFaults;
 import java.io.IOException;
@@ -13,8 +14,10 @@ import java.security.KeyPairGenerator;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.concurrent.Callable;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.FutureTask;
 import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -49,6 +52,27 @@ class SlowHandshakeTest {
       }
 
       assertThat(status).isEqualTo(200);
+    } finally {
+      loops.dispose();
+    }
+  }
+
+  /** A controller keeps such a pool. New handshakes would make the next requests time out too. */
+  @Test
+  void aLateResponseShowsThatTheConnectionIsLive(@TempDir Path directory) throws Exception {
+    TlsNodes nodes = new TlsNodes(directory, KeyPairGenerator.getInstance("EC").generateKeyPair());
+    LoopResources loops = PeerClient.loops("test", 1);
+    try (NodeCredentials callee = nodes.node(Instant::now);
+        NodeCredentials caller = nodes.node(Instant::now);
+        InternalServer server = InternalServer.start("127.0.0.1", 0, callee);
+        PeerClient client = new PeerClient("test", "localhost", server.port(), 1, loops, NodeFaults.OFF, caller)) {
+      CompletableFuture<String> body = new CompletableFuture<>();
+      server.route("GET", "/x", (_, out) -> InternalExchange.reply(out, body.join()));
+
+      assertThatThrownBy(() -> PeerClient.await(client.get("/x", DELAY))).hasMessageContaining("did not respond");
+      assertThat(client.hasLiveTlsConnection()).isFalse();
+      body.complete("late");
+      await().atMost(DELAY).until(client::hasLiveTlsConnection);
     } finally {
       loops.dispose();
     }

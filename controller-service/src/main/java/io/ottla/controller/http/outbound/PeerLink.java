@@ -16,7 +16,7 @@ import org.springframework.http.MediaType;
  * A connection pool to one peer for one class of traffic. After three consecutive requests time out without a response,
  * the pool is closed and re-created, because a half-open connection would otherwise keep losing requests. Timeouts
  * while a connection is still being established do not count, because a TLS handshake can take longer than the request
- * timeout. This class is thread-safe.
+ * timeout. A pool whose TLS connections still deliver late responses is kept. This class is thread-safe.
  */
 final class PeerLink implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(PeerLink.class);
@@ -69,7 +69,7 @@ final class PeerLink implements AutoCloseable {
         unreachable = true;
         LOG.warn("event=peer_unreachable peer={} reason=\"{}\"", used.address(), root(failure).getMessage());
       }
-      if (timeoutsAfterSend >= TIMEOUTS_BEFORE_REBUILD && used == client && !closed) {
+      if (timeoutsAfterSend >= TIMEOUTS_BEFORE_REBUILD && used == client && !closed && !used.hasLiveTlsConnection()) {
         timeouts = 0;
         timeoutsAfterSend = 0;
         discarded = client;
