@@ -85,7 +85,7 @@ class FaultInjectionIT {
           }
         });
     if (options.soak) {
-      cluster.asOttlaUpDoes();
+      Soak.configure(cluster);
     }
     if (options.tls) {
       cluster.withTls(directory);

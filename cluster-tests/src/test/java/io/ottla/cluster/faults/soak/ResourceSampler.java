@@ -24,7 +24,6 @@ final class ResourceSampler implements AutoCloseable {
 
   private final ClusterHarness cluster;
   private final Timeline timeline;
-  private final long intervalMs;
   private final ScheduledExecutorService thread = Executors.newSingleThreadScheduledExecutor();
   private final List<Sample> samples = new ArrayList<>();
   private final Map<Integer, Heaps> heaps = new TreeMap<>();
@@ -39,7 +38,6 @@ final class ResourceSampler implements AutoCloseable {
   ResourceSampler(ClusterHarness cluster, Timeline timeline, long intervalMs) {
     this.cluster = cluster;
     this.timeline = timeline;
-    this.intervalMs = intervalMs;
     var _ = thread.scheduleAtFixedRate(
         () -> cluster.nodes().stream().filter(cluster.internal()::isReady).forEach(this::measure), 0, intervalMs,
         TimeUnit.MILLISECONDS);
@@ -66,10 +64,6 @@ final class ResourceSampler implements AutoCloseable {
 
   private void add(Node node, Measure measure, double value) {
     samples.add(new Sample(timeline.now(), measure, "node " + node.id(), value));
-  }
-
-  long intervalMs() {
-    return intervalMs;
   }
 
   List<Sample> samples() {

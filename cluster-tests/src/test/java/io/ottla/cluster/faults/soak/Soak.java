@@ -6,6 +6,7 @@ import io.ottla.cluster.faults.CheckedRun;
 import io.ottla.cluster.faults.Fault;
 import io.ottla.cluster.faults.FaultInjector;
 import io.ottla.cluster.history.History;
+import io.ottla.cluster.kit.ClusterHarness;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -20,8 +21,11 @@ import org.jspecify.annotations.Nullable;
  * half injects only the faults that leave the nodes running, and no resource may keep growing in it.
  */
 public final class Soak {
-  private static final int SAMPLES = 120;
-  private static final Duration MIN_SAMPLE_INTERVAL = Duration.ofSeconds(30);
+  /** The number of samples is small, because each one pauses the nodes for a full collection. */
+  private static final int SAMPLES = 40;
+  /** On a smaller machine, the optimizing JIT compilers of the restarted nodes would leave the others no CPU time. */
+  private static final int MIN_CORES_FOR_C2 = 8;
+  private static final Duration MIN_SAMPLE_INTERVAL = Duration.ofMinutes(1);
 
   private final Path directory;
   private final History history;
@@ -33,6 +37,16 @@ public final class Soak {
   public Soak(Path directory, History history) {
     this.directory = directory;
     this.history = history;
+  }
+
+  /** Replaces the fault run's limits, whose constant snapshots and ISR changes are too costly for 1,000 partitions. */
+  public static void configure(ClusterHarness cluster) {
+    cluster.asOttlaUpDoes().with("metadata.log.segment.bytes", "1048576")
+        .with("metadata.log.max.record.bytes.between.snapshots", "2097152")
+        .with("metadata.log.retained.entries", "1000").with("replica.lag.time.max.ms", "10000");
+    if (Runtime.getRuntime().availableProcessors() < MIN_CORES_FOR_C2) {
+      cluster.withFlag("-XX:TieredStopAtLevel=1");
+    }
   }
 
   public void run(CheckedRun run) {
@@ -77,7 +91,7 @@ public final class Soak {
       return;
     }
     Path report = Files.createDirectories(directory.resolve("report"));
-    List<Sample> samples = new ArrayList<>(ProduceLatency.of(history, timeline, sampler.intervalMs()));
+    List<Sample> samples = new ArrayList<>(ProduceLatency.of(history, timeline, MIN_SAMPLE_INTERVAL.toMillis()));
     samples.addAll(sampler.samples());
     Files.write(report.resolve("samples.csv"),
         Stream.concat(Stream.of(Sample.CSV_HEADER), samples.stream().map(Sample::csv)).toList());

@@ -32,14 +32,17 @@ final class WarningCauses {
       new Rule("event=node_tls_failed .*handshake timed out", OUTAGES),
       new Rule("event=(kafka_connection_closed reason=disk_hung|metadata_deferred )",
           "HUNG_DISK|SLOW_DISK|SLOW_FLUSHES"),
-      new Rule("event=(coordinator_not_loaded|dead_letter_not_written) .*The coordinator (is starting|has moved|moved)",
-          OUTAGES + "|REASSIGN"),
+      new Rule("event=(coordinator_not_loaded|dead_letter_not_written|atomic_write_abort_failed) .*"
+          + "([Tt]he coordinator|leader epoch .* has ended)", OUTAGES + "|REASSIGN"),
+      new Rule("event=replica_missed_removals", OUTAGES + "|REASSIGN"),
       new Rule("event=torn_tail_cut", KILLS),
       new Rule("event=stray_log_set_aside", STARTS),
       new Rule("event=broker_lost", "DESTROY_BROKER"),
       new Rule("event=alarm kind=LOG_DIRECTORY_FULL", "DISK_FULL"),
       new Rule(BUCKET_WORK + ".*s3://", BUCKET),
       new Rule(BUCKET_WORK + ".*controller", OUTAGES),
+      new Rule(BUCKET_WORK + ".*The commit has leader epoch", OUTAGES + "|REASSIGN"),
+      new Rule(BUCKET_WORK + ".*No checkpoint was written within", OUTAGES + "|" + BUCKET),
       new Rule("event=mirror_(copy|sync)_failed", OUTAGES + "|SOURCE_HANGS"));
 
   /** @param message a pattern for the start of the message */
