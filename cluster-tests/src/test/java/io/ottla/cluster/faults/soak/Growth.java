@@ -9,7 +9,8 @@ import java.util.stream.IntStream;
 
 /**
  * Finds the resources that keep growing. It divides each series into thirds, and compares their medians, which ignore
- * the peaks during faults. A series keeps growing if both steps exceed half of its tolerance.
+ * the peaks during faults. A series keeps growing if both steps exceed half of its tolerance, and if the middle half of
+ * its last third is above that of its first third. The size of a thread pool varies by much more than the tolerance.
  */
 final class Growth {
   private static final int PARTS = 3;
@@ -28,10 +29,9 @@ final class Growth {
         problems.add(name + " has only " + all.size() + " samples. Run for longer.");
         return;
       }
-      double[] medians = IntStream.range(0, PARTS)
-          .mapToDouble(part -> median(all.subList(part * all.size() / PARTS, (part + 1) * all.size() / PARTS)))
-          .toArray();
-      if (Math.min(medians[1] - medians[0], medians[2] - medians[1]) > all.getFirst().measure().tolerance / 2) {
+      double[] medians = IntStream.range(0, PARTS).mapToDouble(part -> quartile(all, part, 2)).toArray();
+      if (Math.min(medians[1] - medians[0], medians[2] - medians[1]) > all.getFirst().measure().tolerance / 2
+          && quartile(all, 2, 1) > quartile(all, 0, 3)) {
         problems.add(
             String.format(Locale.ROOT, "%s keeps growing: %.1f, %.1f, %.1f", name, medians[0], medians[1], medians[2]));
       }
@@ -39,7 +39,9 @@ final class Growth {
     return problems;
   }
 
-  private static double median(List<Sample> samples) {
-    return samples.stream().mapToDouble(Sample::value).sorted().toArray()[(samples.size() - 1) / 2];
+  private static double quartile(List<Sample> series, int part, int quartile) {
+    double[] values = series.subList(part * series.size() / PARTS, (part + 1) * series.size() / PARTS).stream()
+        .mapToDouble(Sample::value).sorted().toArray();
+    return values[Math.round((values.length - 1) * quartile / 4f)];
   }
 }

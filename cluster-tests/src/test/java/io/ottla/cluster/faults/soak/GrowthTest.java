@@ -26,6 +26,12 @@ class GrowthTest {
   }
 
   @Test
+  void aRiseWithinTheVariationIsNoLeak() {
+    assertThat(threads(0, 120, 160, 200, 140, 180, 130, 170, 210, 150, 190, 140, 180, 220, 160, 200)).isEmpty();
+    assertThat(threads(0, 120, 160, 200, 140, 180, 150, 190, 230, 170, 210, 180, 220, 260, 200, 240)).hasSize(1);
+  }
+
+  @Test
   void tooFewSamplesProveNothing() {
     assertThat(threads(0, 50, 50)).singleElement().asString().contains("only 2 samples");
     assertThat(threads(9, 50, 50, 50)).containsExactly("No resource was measured.");

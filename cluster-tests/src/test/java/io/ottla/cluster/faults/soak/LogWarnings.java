@@ -16,6 +16,7 @@ import java.util.regex.Pattern;
 final class LogWarnings {
   /** How long the recovery from a fault may take. Six JVMs that start together on two cores need most of it. */
   static final Duration AFTERMATH = Duration.ofMinutes(2);
+  private static final Duration PROBE_AFTERMATH = Duration.ofSeconds(15);
   private static final Pattern LINE = Pattern.compile("(\\S+Z) (WARN|ERROR) +\\[[^\\]]*\\] (\\S+) (.*)");
   private static final Pattern EVENT = Pattern.compile("event=(\\w+(?: kind=\\w+)?)");
 
@@ -24,7 +25,8 @@ final class LogWarnings {
 
   record Injected(String kind, Instant start, Instant end) {
     boolean affects(Instant time) {
-      return !time.isBefore(start) && !time.isAfter(end.plus(AFTERMATH));
+      return !time.isBefore(start)
+          && !time.isAfter(end.plus(kind.equals(WarningCauses.HEAP_PROBE) ? PROBE_AFTERMATH : AFTERMATH));
     }
   }
 

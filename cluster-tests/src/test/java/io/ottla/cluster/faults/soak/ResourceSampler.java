@@ -8,6 +8,7 @@ import io.ottla.cluster.kit.ClusterHarness;
 import io.ottla.cluster.kit.Node;
 import java.io.IOException;
 import java.io.UncheckedIOException;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
@@ -20,12 +21,14 @@ import java.util.concurrent.TimeUnit;
 /** Measures each ready node periodically with the probes of the ageing test. Read the results after closing it. */
 final class ResourceSampler implements AutoCloseable {
   private static final double MIB = 1 << 20;
+  private static final long INTERVAL_MS = 20_000;
   private static final int LISTED_CLASSES = 15;
 
   private final ClusterHarness cluster;
   private final Timeline timeline;
   private final ScheduledExecutorService thread = Executors.newSingleThreadScheduledExecutor();
   private final List<Sample> samples = new ArrayList<>();
+  private final List<LogWarnings.Injected> pauses = new ArrayList<>();
   private final Map<Integer, Heaps> heaps = new TreeMap<>();
 
   /** The first and the last live objects of a node's latest process, by class. */
@@ -35,25 +38,27 @@ final class ResourceSampler implements AutoCloseable {
     }
   }
 
-  ResourceSampler(ClusterHarness cluster, Timeline timeline, long intervalMs) {
-    this.cluster = cluster;
-    this.timeline = timeline;
-    var _ = thread.scheduleAtFixedRate(
-        () -> cluster.nodes().stream().filter(cluster.internal()::isReady).forEach(this::measure), 0, intervalMs,
-        TimeUnit.MILLISECONDS);
+  private interface Measurement {
+    void take(Node node, NodeProbe probe) throws IOException, InterruptedException;
   }
 
-  private void measure(Node node) {
-    NodeProbe probe = new NodeProbe(node);
+  /** @param heapIntervalMs the interval for the heap, whose measurement pauses the node */
+  ResourceSampler(ClusterHarness cluster, Timeline timeline, long heapIntervalMs) {
+    this.cluster = cluster;
+    this.timeline = timeline;
+    repeat(INTERVAL_MS, this::measureProcess);
+    repeat(heapIntervalMs, this::measureHeap);
+  }
+
+  private void repeat(long intervalMs, Measurement measurement) {
+    var _ = thread.scheduleWithFixedDelay(
+        () -> cluster.nodes().stream().filter(cluster.internal()::isReady).forEach(node -> attempt(measurement, node)),
+        0, intervalMs, TimeUnit.MILLISECONDS);
+  }
+
+  private static void attempt(Measurement measurement, Node node) {
     try {
-      long pid = node.pid();
-      add(node, Measure.THREADS, probe.threads());
-      add(node, Measure.DESCRIPTORS, probe.descriptors());
-      add(node, Measure.DISK, probe.diskBytes() / MIB);
-      Map<String, Usage> heap = probe.heap();
-      add(node, Measure.HEAP, heap.values().stream().mapToLong(Usage::bytes).sum() / MIB);
-      heaps.merge(node.id(), new Heaps(pid, heap, heap),
-          (old, now) -> old.pid() == pid ? new Heaps(pid, old.first(), heap) : now);
+      measurement.take(node, new NodeProbe(node));
     } catch (IOException | UncheckedIOException | IllegalStateException | NumberFormatException e) {
       // A fault has stopped the node or wiped its disk. Growth rejects a run with too few samples.
       CheckedRun.log("cannot measure " + node + ": " + e.toString().lines().findFirst().orElse(""));
@@ -62,12 +67,32 @@ final class ResourceSampler implements AutoCloseable {
     }
   }
 
+  private void measureProcess(Node node, NodeProbe probe) throws IOException {
+    add(node, Measure.THREADS, probe.threads());
+    add(node, Measure.DESCRIPTORS, probe.descriptors());
+    add(node, Measure.DISK, probe.diskBytes() / MIB);
+  }
+
+  private void measureHeap(Node node, NodeProbe probe) throws IOException, InterruptedException {
+    long pid = node.pid();
+    Instant start = Instant.now();
+    Map<String, Usage> heap = probe.heap();
+    pauses.add(new LogWarnings.Injected(WarningCauses.HEAP_PROBE, start, Instant.now()));
+    add(node, Measure.HEAP, heap.values().stream().mapToLong(Usage::bytes).sum() / MIB);
+    heaps.merge(node.id(), new Heaps(pid, heap, heap),
+        (old, now) -> old.pid() == pid ? new Heaps(pid, old.first(), heap) : now);
+  }
+
   private void add(Node node, Measure measure, double value) {
     samples.add(new Sample(timeline.now(), measure, "node " + node.id(), value));
   }
 
   List<Sample> samples() {
     return samples;
+  }
+
+  List<LogWarnings.Injected> pauses() {
+    return pauses;
   }
 
   /** Lists the classes whose live objects have grown most in each node's last process. */

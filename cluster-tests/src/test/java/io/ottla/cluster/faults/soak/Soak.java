@@ -10,7 +10,6 @@ import io.ottla.cluster.kit.ClusterHarness;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.Stream;
@@ -21,11 +20,11 @@ import org.jspecify.annotations.Nullable;
  * half injects only the faults that leave the nodes running, and no resource may keep growing in it.
  */
 public final class Soak {
-  /** The number of samples is small, because each one pauses the nodes for a full collection. */
-  private static final int SAMPLES = 40;
+  /** The number is small, because each sample pauses the nodes for a full collection. */
+  private static final int HEAP_SAMPLES = 40;
   /** On a smaller machine, the optimizing JIT compilers of the restarted nodes would leave the others no CPU time. */
   private static final int MIN_CORES_FOR_C2 = 8;
-  private static final Duration MIN_SAMPLE_INTERVAL = Duration.ofMinutes(1);
+  private static final long MINUTE_MS = 60_000;
 
   private final Path directory;
   private final History history;
@@ -51,8 +50,8 @@ public final class Soak {
 
   public void run(CheckedRun run) {
     double half = run.options().minutes / 2;
-    long intervalMs = Math.max(MIN_SAMPLE_INTERVAL.toMillis(), Math.round(run.options().minutes * 60_000 / SAMPLES));
-    try (ResourceSampler started = new ResourceSampler(run.cluster(), timeline, intervalMs)) {
+    long heapIntervalMs = Math.round(MINUTE_MS * Math.max(1, run.options().minutes / HEAP_SAMPLES));
+    try (ResourceSampler started = new ResourceSampler(run.cluster(), timeline, heapIntervalMs)) {
       sampler = started;
       FaultInjector injector = new FaultInjector(run);
       injector.run(half, _ -> true);
@@ -68,13 +67,14 @@ public final class Soak {
   public void check() throws IOException {
     assertThat(sampler).isNotNull();
     List<String> problems = new ArrayList<>(Growth.of(sampler.samples(), steadyFrom));
-    problems.addAll(warnings().unexplained());
+    problems.addAll(warnings(sampler).unexplained());
     assertThat(problems).as("growing resources and unexplained warnings; see %s", directory.resolve("report"))
         .isEmpty();
   }
 
-  private LogWarnings warnings() throws IOException {
-    LogWarnings warnings = new LogWarnings(timeline.faults(history));
+  private LogWarnings warnings(ResourceSampler finished) throws IOException {
+    LogWarnings warnings =
+        new LogWarnings(Stream.concat(timeline.faults(history).stream(), finished.pauses().stream()).toList());
     try (Stream<Path> files = Files.list(directory.resolve("logs"))) {
       for (Path file : files.filter(one -> one.toString().endsWith(".log")).sorted().toList()) {
         try (Stream<String> lines = Files.lines(file)) {
@@ -91,13 +91,13 @@ public final class Soak {
       return;
     }
     Path report = Files.createDirectories(directory.resolve("report"));
-    List<Sample> samples = new ArrayList<>(ProduceLatency.of(history, timeline, MIN_SAMPLE_INTERVAL.toMillis()));
+    List<Sample> samples = new ArrayList<>(ProduceLatency.of(history, timeline, MINUTE_MS));
     samples.addAll(sampler.samples());
     Files.write(report.resolve("samples.csv"),
         Stream.concat(Stream.of(Sample.CSV_HEADER), samples.stream().map(Sample::csv)).toList());
     Files.writeString(report.resolve("soak.svg"), SoakPlot.svg(samples, steadyFrom));
     Files.write(report.resolve("classes.txt"), sampler.grownClasses());
-    Files.write(report.resolve("warnings.txt"), warnings().summary());
+    Files.write(report.resolve("warnings.txt"), warnings(sampler).summary());
     CheckedRun.log("the report is in " + report);
   }
 }

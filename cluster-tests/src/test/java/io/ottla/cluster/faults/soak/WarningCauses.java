@@ -7,13 +7,15 @@ import java.util.regex.Pattern;
 final class WarningCauses {
   /** The pseudo fault that covers the start of the cluster and of its clients. */
   static final String START = "START";
+  /** The pseudo fault for the full collection that measures a node's heap, and pauses the node. */
+  static final String HEAP_PROBE = "HEAP_PROBE";
 
   private static final String KILLS = "KILL|KILL_LEADER|KILL_ACTIVE|KILL_MANY|KILL_ALL|FAILOVER|POWER_CUT|FORCE_FAILS"
       + "|DISK_FULL|WIPE|DESTROY_BROKER|REASSIGN_INTERNAL";
   private static final String STARTS = KILLS + "|TERM|RESTART_ALL|ADD_BROKER|" + START;
   /** The faults that make a node unavailable or slow. */
   private static final String OUTAGES =
-      STARTS + "|STOP|PAUSES|CUT|LATE|UNREACHABLE|SLOW_LINK|SLOW_DISK|SLOW_FLUSHES|HUNG_DISK";
+      STARTS + "|STOP|PAUSES|CUT|LATE|UNREACHABLE|SLOW_LINK|SLOW_DISK|SLOW_FLUSHES|HUNG_DISK|" + HEAP_PROBE;
   private static final String BUCKET = "BUCKET_FAILS|BUCKET_HANGS";
   private static final String BUCKET_WORK =
       "event=(upload|copy|remote_deletion|remote_read|cluster_checkpoint|cluster_checkpoint_prune|bucket_check)_failed";
@@ -21,10 +23,10 @@ final class WarningCauses {
   private static final List<Rule> RULES = List.of(
       new Rule("event=(faults_enabled|storage_faults flushDelayMs)", STARTS),
       new Rule("event=(storage|call)_faults", OUTAGES),
-      new Rule("event=stall ", ".*"), // the full collection that measures the heap pauses a node too
       new Rule(
-          "event=(balance_paused|peer_unreachable|controller_unreachable|broker_fenced|broker_degraded|partitions_offline"
-              + "|leadership_resigned|markers_delayed|change_not_applied_everywhere|producer_ids_not_given) ",
+          "event=(stall|balance_paused|peer_unreachable|controller_unreachable|broker_fenced|broker_degraded"
+              + "|partitions_offline|leadership_resigned|markers_delayed|change_not_applied_everywhere"
+              + "|producer_ids_not_given) ",
           OUTAGES),
       new Rule("event=metadata_answer_refused reason=\"commit index \\d+ is behind", OUTAGES),
       new Rule("event=kafka_connection_closed reason=metadata_failed", OUTAGES),
