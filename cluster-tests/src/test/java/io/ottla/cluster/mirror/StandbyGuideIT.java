@@ -65,8 +65,9 @@ class StandbyGuideIT {
     }
   }
 
+  /** Without the optimizing compiler, hashing a password takes most of a mirror's time limit for a connection. */
   private static ClusterHarness secured() {
-    return ClusterHarness.combined(1).withKafka().with("min.insync.replicas", "1")
+    return ClusterHarness.combined(1).asOttlaUpDoes().withKafka().with("min.insync.replicas", "1")
         .with("authentication.mechanisms", "basic").with("authorizer", "acl").with("super.users", "User:admin")
         .with("group.initial.rebalance.delay.ms", "0");
   }
