@@ -37,8 +37,8 @@ import org.apache.kafka.common.resource.ResourcePattern;
 import org.apache.kafka.common.resource.ResourceType;
 
 /**
- * The cluster mirrors an Apache Kafka broker, with TLS and SASL, while a producer commits and aborts transactions there.
- * After the last fault, the topic is promoted, and must have the source's records and group offset.
+ * The cluster mirrors an Apache Kafka broker, with TLS and SASL, while a producer commits and aborts transactions
+ * there. After the last fault, the topic is promoted, and must have the source's records and group offset.
  */
 @Workload.Requires(kafka = true, mirror = true, soak = true)
 final class MirrorWorkload implements Workload {

@@ -33,8 +33,8 @@ final class CleanedLog {
    * Fails unless the last record of each key is stored, or is an expired tombstone. Returns the number of removed
    * records.
    *
-   * <p>A reader that changes to another replica can get a key's old value from the first, and miss the expired tombstone
-   * on the second. A deleted key therefore counts as resurrected only if two consecutive readings have it.
+   * <p>A reader that changes to another replica can get a key's old value from the first, and miss the expired
+   * tombstone on the second. A deleted key therefore counts as resurrected only if two consecutive readings have it.
    */
   int checkCompaction(List<Entry> stored, long tombstonesFromMs) {
     Map<String, Entry> last = lastByKey(acknowledged.values());

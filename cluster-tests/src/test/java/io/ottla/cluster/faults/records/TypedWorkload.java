@@ -28,9 +28,9 @@ import org.apache.kafka.common.serialization.ByteArraySerializer;
 import org.apache.kafka.common.utils.Utils;
 
 /**
- * Writes Avro to a typed topic whose schema keeps changing: as JSON over HTTP, and as bytes with a Kafka producer. Every
- * broker must accept a version once it is registered, and must reject invalid values. In the end, the topic must decode
- * to exactly the acknowledged records.
+ * Writes Avro to a typed topic whose schema keeps changing: as JSON over HTTP, and as bytes with a Kafka producer.
+ * Every broker must accept a version once it is registered, and must reject invalid values. In the end, the topic must
+ * decode to exactly the acknowledged records.
  */
 @Workload.Requires(kafka = true, soak = true)
 final class TypedWorkload implements Workload {
