@@ -45,7 +45,7 @@ public final class StorageCommand extends CommandGroup {
     }
   }
 
-  @Command(name = "adopt",
+  @Command(name = "adopt", preprocessor = LeadingDashId.class,
       description = "Confirm that a restore's source is gone, so that retention and deletion apply to its objects.",
       footer = {"", "Examples:", "  ottla storage adopt SOURCE_CLUSTER_ID",
           "  ottla storage adopt SOURCE_CLUSTER_ID --server http://new-cluster:8082", "",
