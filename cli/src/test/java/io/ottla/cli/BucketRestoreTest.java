@@ -62,6 +62,13 @@ class BucketRestoreTest {
   }
 
   @Test
+  void aClusterIdCanStartLikeAnOption() {
+    String id = "-hSX0yzajWwhRWafnrusYA";
+    Stream.of(" ", "=").forEach(separator -> assertThat(restore("--cluster-id" + separator + id + " --dry-run").err())
+        .contains("of cluster " + id));
+  }
+
+  @Test
   void aRunThatFailsLaterHasReportedTheLoss() {
     SERVER.stubFor(put(OFFSETS).willReturn(jsonResponse("{\"error_code\":40301,\"message\":\"denied\"}", 403)));
     assertThat(restore("").err()).contains("t-0: objects are missing", "the restore is incomplete");

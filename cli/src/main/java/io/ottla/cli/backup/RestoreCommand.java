@@ -4,6 +4,7 @@ import com.fasterxml.jackson.databind.JsonNode;
 import io.ottla.cli.client.ClusterClient;
 import io.ottla.cli.command.ClientCommand;
 import io.ottla.cli.command.Durations;
+import io.ottla.cli.command.LeadingDashId;
 import io.ottla.cli.terminal.CommandFailure;
 import io.ottla.cli.terminal.ExitCode;
 import java.io.IOException;
@@ -47,7 +48,7 @@ public final class RestoreCommand extends ClientCommand {
 
   @Parameters(paramLabel = "DIRECTORY|s3://BUCKET/PREFIX")
   private String source = "";
-  @Option(names = "--cluster-id", paramLabel = "ID",
+  @Option(names = "--cluster-id", paramLabel = "ID", preprocessor = LeadingDashId.class,
       description = "The cluster to restore from a bucket. Required if the bucket holds several other clusters.")
   private @Nullable String clusterId;
   @Option(names = "--dry-run", description = "Show what a restore from a bucket would do, and change nothing.")

@@ -5,6 +5,7 @@ import io.ottla.cli.client.Reply;
 import io.ottla.cli.command.ClientCommand;
 import io.ottla.cli.command.CommandGroup;
 import io.ottla.cli.command.Durations;
+import io.ottla.cli.command.LeadingDashId;
 import io.ottla.cli.terminal.CommandFailure;
 import io.ottla.cli.terminal.ExitCode;
 import java.time.Duration;

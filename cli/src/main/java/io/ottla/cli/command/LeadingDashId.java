@@ -1,5 +1,6 @@
-package io.ottla.cli.storage;
+package io.ottla.cli.command;
 
+import java.util.List;
 import java.util.Map;
 import java.util.Stack;
 import java.util.regex.Pattern;
@@ -9,14 +10,27 @@ import picocli.CommandLine.Model.ArgSpec;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Model.OptionSpec;
 
-/** Moves a cluster id that starts with a dash behind {@code --}, so that it is not parsed as an option. */
-final class LeadingDashId implements IParameterPreprocessor {
+/**
+ * Keeps a cluster id that starts with a dash from being parsed as an option. On an option, it assigns the value. On a
+ * command, it moves the id behind {@code --}.
+ */
+public final class LeadingDashId implements IParameterPreprocessor {
   private static final Pattern ID = Pattern.compile("-[A-Za-z0-9_-]{21}");
 
   /** @param args the remaining arguments, with the last one at index 0 */
   @Override
-  public boolean preprocess(Stack<String> args, CommandSpec command, @Nullable ArgSpec ignored,
+  public boolean preprocess(Stack<String> args, CommandSpec command, @Nullable ArgSpec option,
       Map<String, Object> info) {
+    if (option == null) {
+      moveBehindOptions(args, command);
+    } else if (option.getValue() == null && !args.isEmpty() && ID.matcher(args.peek()).matches()) {
+      option.setValue(args.pop());
+      return true;
+    }
+    return false;
+  }
+
+  private static void moveBehindOptions(List<String> args, CommandSpec command) {
     int next = args.size() - 1;
     while (next >= 0 && !args.contains("--")) {
       OptionSpec option = command.optionsMap().get(args.get(next));
@@ -29,6 +43,5 @@ final class LeadingDashId implements IParameterPreprocessor {
       }
       next--;
     }
-    return false;
   }
 }
