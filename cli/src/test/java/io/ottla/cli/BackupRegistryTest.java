@@ -15,6 +15,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.github.tomakehurst.wiremock.matching.RequestPatternBuilder;
 import io.ottla.cli.Cli.Outcome;
 import io.ottla.cli.terminal.ExitCode;
+import io.ottla.cli.terminal.Json;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -143,6 +144,52 @@ class BackupRegistryTest {
     target.writeLimit = Integer.MAX_VALUE;
     assertThat(restore().exitCode()).isEqualTo(ExitCode.OK);
     SERVER.verify(before ? 2 : 1, setsLimit);
+  }
+
+  /** An empty value stands for a cluster below metadata level 5. The source's highest id is 11. */
+  @ParameterizedTest
+  @CsvSource({",0,false,11,false", "7,0,false,7,false", "0,0,false,,false", ",,false,,false", ",11,true,,false",
+      ",0,true,,true"})
+  void aProtobufSubjectKeepsItsDefaultMessage(String inSource, String inTarget, boolean targetHasVersions,
+      String expected, boolean warns) {
+    addProtobufVersions(source, "events", 10);
+    if (targetHasVersions) {
+      addProtobufVersions(target, "mine", 20);
+    }
+    listMaxId(inSource);
+    run("backup");
+    listMaxId(inTarget);
+    SERVER.stubFor(post(C + "/broker-configs:alter").willReturn(okJson("{}")));
+
+    Outcome outcome = restore();
+
+    assertThat(outcome.exitCode()).as(outcome.err()).isEqualTo(ExitCode.OK);
+    assertThat(outcome.err().contains("another default Protobuf message")).isEqualTo(warns);
+    assertThat(SERVER.findAll(postRequestedFor(urlPathEqualTo(C + "/broker-configs:alter"))))
+        .map(request -> Json.parse(request.getBody()).at("/data/0/value").asText())
+        .isEqualTo(Stream.ofNullable(expected).toList());
+  }
+
+  @Test
+  void aUserWhoMayNotKeepTheDefaultMessagesIsWarned() {
+    addProtobufVersions(source, "events", 10);
+    run("backup");
+    listMaxId("0");
+    SERVER.stubFor(post(C + "/broker-configs:alter").willReturn(aResponse().withStatus(403)));
+    Outcome outcome = restore();
+    assertThat(outcome.exitCode()).as(outcome.err()).isEqualTo(ExitCode.OK);
+    assertThat(outcome.err()).contains("schema.registry.first.message.max.id is not set to 11");
+  }
+
+  private static void addProtobufVersions(FakeRegistry registry, String subject, int firstId) {
+    registry.add(subject, 1, firstId, subject + 1).put("schemaType", "PROTOBUF");
+    registry.add(subject, 2, firstId + 1, subject + 2).put("schemaType", "PROTOBUF");
+  }
+
+  private static void listMaxId(String value) {
+    SERVER.answer(C + "/broker-configs", value == null ? "{\"data\":[]}" : """
+        {"data":[{"name":"schema.registry.first.message.max.id","value":"%s","source":"%s"}]}"""
+        .formatted(value, value.equals("0") ? "DEFAULT_CONFIG" : "DYNAMIC_DEFAULT_BROKER_CONFIG"));
   }
 
   @Test

@@ -15,8 +15,9 @@ import java.util.Set;
 
 /** The settings and topics of a checkpoint, in the JSON of a backup's {@code cluster.json}. */
 final class MetadataSections {
-  /** The topic defaults that a restore needs even if they are not set for the cluster. */
-  private static final Set<String> READ_ONLY = Set.of("min.insync.replicas", "log.retention.queue.grace.ms");
+  /** The settings that a restore needs even if they are not set for the cluster. */
+  private static final Set<String> READ_ONLY =
+      Set.of("min.insync.replicas", "log.retention.queue.grace.ms", ClusterConfigs.FIRST_MESSAGE_MAX_ID.name());
 
   private MetadataSections() {
   }

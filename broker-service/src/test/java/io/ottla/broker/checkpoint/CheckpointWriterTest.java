@@ -167,6 +167,21 @@ class CheckpointWriterTest {
   }
 
   @Test
+  void aCheckpointThatIsPrunedAfterTheListingIsSkipped() throws InterruptedException {
+    writeOffsets(2);
+    List<CheckpointStore.Name> listed = cluster.store.list(MetadataLog.CLUSTER);
+    cluster.bucket.remove(listed.getFirst().key());
+    assertThat(cluster.store.firstValid(MetadataLog.CLUSTER, listed, _ -> {})).extracting(CheckpointStore.Loaded::name)
+        .isEqualTo(listed.getLast());
+  }
+
+  @Test
+  void aCheckpointRecordsThatNoFirstMessageIsKept() throws InterruptedException {
+    writeOffsets(1);
+    assertThat(cluster.newest().at("/read_only_configs/schema.registry.first.message.max.id").asText()).isEqualTo("0");
+  }
+
+  @Test
   void aCheckpointWithoutItsClusterIdIsReportedWithTheFieldName() {
     cluster.store.put(MetadataLog.CLUSTER, 2, 2, CheckpointJson.object().put("format", 2));
     assertThatThrownBy(cluster::newest).hasMessageContaining("cluster_id is missing");

@@ -34,8 +34,8 @@ import org.jspecify.annotations.Nullable;
  */
 public final class Backup {
   /**
-   * The field of {@code cluster.json} that holds the topic defaults that a restore cannot set cluster-wide. Older
-   * backups do not have this field.
+   * The field of {@code cluster.json} that holds the settings that a restore needs even if they are not set for the
+   * cluster. Older backups do not have this field.
    */
   static final String READ_ONLY_CONFIGS = "read_only_configs";
   /** The field of a topic in {@code cluster.json} that holds the text of its JSON Schema, if it has one. */
@@ -85,7 +85,8 @@ public final class Backup {
     ObjectNode readOnly = cluster.putObject(READ_ONLY_CONFIGS);
     for (JsonNode config : defaults) {
       String name = config.path("name").asText();
-      if (name.equals(RestoredSettings.MIN_INSYNC_REPLICAS) || name.equals(RestoredSettings.QUEUE_GRACE)) {
+      if (List.of(RestoredSettings.MIN_INSYNC_REPLICAS, RestoredSettings.QUEUE_GRACE, DefaultMessages.MAX_ID)
+          .contains(name)) {
         readOnly.set(name, config.path("value"));
       }
     }

@@ -52,6 +52,7 @@ final class ClusterState {
     }
     Map<String, String> defaults = Restore.configs(cluster.path("configs"));
     defaults.keySet().removeIf(ClusterState::isNeverRestored); // the CLI of release 0.3 saves them
+    defaults.remove(DefaultMessages.MAX_ID); // it is restored with the schemas
     // A registry may exceed a limit that was lowered later, so only a higher limit is set before the import.
     String lowerLimit = whole && lowersRegistryLimit(defaults) ? defaults.remove(REGISTRY_LIMIT) : null;
     if (whole) {

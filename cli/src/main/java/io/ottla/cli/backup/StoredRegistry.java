@@ -26,14 +26,16 @@ final class StoredRegistry {
   private static final String WITHOUT_SCHEMAS = "add --without-schemas to restore the records without their schemas";
 
   private final Console console;
-  private final @Nullable RegistryImport pending;
+  private final @Nullable Pending pending;
+
+  private record Pending(RegistryImport schemas, DefaultMessages defaultMessages) {}
 
   /** @param summary describes the saved schemas, or is empty if there are none */
   record Saved(String summary, boolean complete) {
     static final Saved NOTHING = new Saved("", true);
   }
 
-  private StoredRegistry(Console console, @Nullable RegistryImport pending) {
+  private StoredRegistry(Console console, @Nullable Pending pending) {
     this.console = console;
     this.pending = pending;
   }
@@ -101,7 +103,8 @@ final class StoredRegistry {
       if (directory != null && !cluster.path("cluster_id").asText().equals(client.clusterId())) {
         warnOfReusedIds(console, directory, typed, all, pending.target());
       }
-      return new StoredRegistry(console, pending);
+      return new StoredRegistry(console,
+          new Pending(pending, new DefaultMessages(console, client, cluster, wanted, pending.target())));
     } catch (CommandFailure failure) {
       throw explained("nothing was restored: ", failure);
     }
@@ -131,7 +134,8 @@ final class StoredRegistry {
       return;
     }
     try {
-      RegistryImport.Result result = pending.apply();
+      pending.defaultMessages().restore();
+      RegistryImport.Result result = pending.schemas().apply();
       if (!result.problems().isEmpty()) {
         result.problems().forEach(console::printErr);
         throw new CommandFailure(ExitCode.FAILED, "the cluster rejected a part of the registry");

@@ -87,6 +87,9 @@ final class VersionHistory {
     MetadataImage image = schemas.metadata();
     int maxId = image.level() < MetadataLevel.RELEASE_0_4 ? Integer.MAX_VALUE
         : Integer.parseInt(image.clusterSetting(ClusterConfigs.FIRST_MESSAGE_MAX_ID));
+    if (maxId == 0) {
+      return 0;
+    }
     int deleted = 0;
     for (SubjectVersion one : versions.descendingMap().values()) {
       if (one.id() <= maxId) {
