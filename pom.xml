@@ -11,7 +11,7 @@
 
   <groupId>io.ottla</groupId>
   <artifactId>ottla</artifactId>
-  <version>0.3.0</version>
+  <version>0.4.0</version>
   <packaging>pom</packaging>
   <name>Ottla</name>
   <description>A Kafka-architecture (KRaft) log cluster with a plain HTTP interface.</description>
@@ -50,7 +50,7 @@
     <java.version>25</java.version>
     <maven.compiler.release>25</maven.compiler.release>
     <project.build.sourceEncoding>UTF-8</project.build.sourceEncoding>
-    <project.build.outputTimestamp>2026-12-31T00:00:00Z</project.build.outputTimestamp>
+    <project.build.outputTimestamp>2027-01-04T00:00:00Z</project.build.outputTimestamp>
 
     <!-- Spring Boot 3.5 no longer receives free patches, so these properties select the latest patch releases of its
          dependencies. -->

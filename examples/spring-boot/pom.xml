@@ -15,7 +15,7 @@
   <version>1.0-SNAPSHOT</version>
 
   <properties>
-    <ottla.version>0.3.0</ottla.version>
+    <ottla.version>0.4.0</ottla.version>
   </properties>
 
   <dependencies>

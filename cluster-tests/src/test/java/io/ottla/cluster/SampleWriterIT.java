@@ -72,6 +72,10 @@ class SampleWriterIT {
         {'schema':'{\\'type\\':\\'array\\',\\'items\\':\\'Money\\'}','metadata':{'properties':{'team':'shop'}},
          'references':[{'name':'Money','subject':'money','version':1}]}""");
     source.send("DELETE", "/subjects/invoice/versions/1", "{}");
+    for (String schema : List.of("message A {}", "message B {} message A {}")) {
+      source.send("POST", "/subjects/event/versions", "{'schemaType':'PROTOBUF','schema':'" + schema + "'}");
+    }
+    source.ottla("configs", "alter", "--config", "schema.registry.first.message.max.id=5");
     source.send("PUT", "/config/money", "{'compatibility':'FULL','normalize':true}");
     source.send("PUT", "/mode/money", "{'mode':'READONLY'}");
     source.send("PUT", "/schemas/next-id", "{'nextId':10}");
@@ -96,7 +100,8 @@ class SampleWriterIT {
     source.send("PUT", "/queues/later", "{'topic':'prices','ordering':'key','filter':'value > 0','retry_delay_ms':9}");
     source.send("POST", "/queues/later/release",
         "{'delay_ms':600000,'receipts':[" + source.receive("later").path("receipt") + "]}");
-    source.send("PUT", "/queues/shared?share_group=true", "{'topic':'empty','share_group':true}");
+    source.send("PUT", "/queues/shared?share_group=true",
+        "{'topic':'empty','share_group':true,'holds_retention':false}");
     source.send("PUT", "/subscriptions/hook", """
         {'topic':'empty','url':'http://%s/hook','retry_ms':[300],'timeout_ms':2000,'max_in_flight':4,'decode':false,
          'rate_limit_per_second':5,'headers':{'X-Token':'fake'}}""".formatted(SampleCluster.RECEIVER));
