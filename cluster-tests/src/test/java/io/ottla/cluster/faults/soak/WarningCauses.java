@@ -42,6 +42,7 @@ final class WarningCauses {
       new Rule("event=broker_lost", "DESTROY_BROKER"),
       new Rule("event=alarm kind=LOG_DIRECTORY_FULL|.*no disk space", "DISK_FULL"),
       new Rule("event=(alarm kind=LOG_DIRECTORY_OFFLINE|broker_failed) ", "FORCE_FAILS"),
+      new Rule("event=controller_failed thread=raft-storage ", "DISK_FULL|FORCE_FAILS"),
       new Rule(BUCKET_WORK + ".*s3://", BUCKET),
       new Rule(BUCKET_WORK + ".*controller", OUTAGES),
       new Rule(BUCKET_WORK + ".*The commit has leader epoch", OUTAGES + "|REASSIGN"),
