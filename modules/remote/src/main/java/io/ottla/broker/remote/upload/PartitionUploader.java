@@ -1,6 +1,7 @@
 package io.ottla.broker.remote.upload;
 
 import io.ottla.broker.log.PartitionLog;
+import io.ottla.broker.log.SliceGoneException;
 import io.ottla.broker.remote.format.Manifest;
 import io.ottla.broker.remote.format.ObjectKeys;
 import io.ottla.broker.remote.format.ObjectMetaBuilder.Built;
@@ -10,6 +11,8 @@ import io.ottla.broker.remote.status.RemoteStatus.Counter;
 import io.ottla.broker.remote.store.Manifests;
 import io.ottla.broker.remote.store.RemoteCommits.Kind;
 import io.ottla.broker.remote.store.RemoteCommits.Outcome;
+import io.ottla.common.error.ErrorCode;
+import io.ottla.common.error.OttlaException;
 import io.ottla.common.id.TopicIdPartition;
 import io.ottla.common.metadata.remote.RemoteLog;
 import io.ottla.common.wire.admin.CommitRemoteLogsRequest;
@@ -285,6 +288,11 @@ final class PartitionUploader {
             created, tiering.log().manifest());
       }
       return attempt;
+    } catch (OttlaException e) {
+      if (e.code() == ErrorCode.OFFSET_TRIMMED && leader.log().logStartOffset() > from) {
+        throw new SliceGoneException("the records were deleted during their upload", e);
+      }
+      throw e;
     } finally {
       if (attempt == null) {
         garbage.addOrphans(created, tiering.settings().deleteDelayMs());

@@ -10,6 +10,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.ottla.broker.log.Batches;
+import io.ottla.broker.log.SliceGoneException;
 import io.ottla.broker.log.cleaner.Hold;
 import io.ottla.broker.remote.bucket.BucketException;
 import io.ottla.broker.remote.bucket.BucketException.Reason;
@@ -158,6 +159,22 @@ class PartitionUploaderTest {
     cluster.pass(DELAY_MS);
     assertThat(cluster.bucket.keys()).hasSizeGreaterThan(cluster.committedKeys().size());
     cluster.passSweep();
+    assertOnlyCommittedObjectsRemain();
+  }
+
+  /** Kafka Streams deletes the records of its repartition topics continuously. The broker logs no failure for that. */
+  @Test
+  void aDeletionOfRecordsDuringTheirUploadOnlyRestartsIt() {
+    cluster.produce(30);
+    try (var _ = cluster.bucket.before(request -> {
+      if (request.key().endsWith(".meta")) {
+        cluster.leader().log.deletion().raiseLogStart(50, 60);
+      }
+    })) {
+      assertThatThrownBy(cluster::sync).isInstanceOf(SliceGoneException.class);
+    }
+    cluster.sync();
+    assertThat(cluster.remote()).extracting(RemoteLog::startOffset, RemoteLog::endOffset).containsExactly(50L, 60L);
     assertOnlyCommittedObjectsRemain();
   }
 
