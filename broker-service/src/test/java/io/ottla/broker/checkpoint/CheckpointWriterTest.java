@@ -13,6 +13,7 @@ import io.ottla.broker.remote.bucket.MemoryBucket.Operation;
 import io.ottla.common.memory.MemoryUse;
 import io.ottla.common.metadata.ConfigResource;
 import io.ottla.common.metadata.Endpoint;
+import io.ottla.common.metadata.MetadataLevel;
 import io.ottla.common.metadata.MetadataRecord;
 import io.ottla.common.metadata.QuorumRecovery;
 import io.ottla.common.security.Acl;
@@ -176,9 +177,13 @@ class CheckpointWriterTest {
   }
 
   @Test
-  void aCheckpointRecordsThatNoFirstMessageIsKept() throws InterruptedException {
+  void aRestoreCanTellWhetherTheSourceHadLevel5() throws InterruptedException {
+    String maxId = "/read_only_configs/schema.registry.first.message.max.id";
     writeOffsets(1);
-    assertThat(cluster.newest().at("/read_only_configs/schema.registry.first.message.max.id").asText()).isEqualTo("0");
+    assertThat(cluster.newest().at(maxId).isMissingNode()).isTrue();
+    cluster.log.add(new MetadataRecord.FeatureLevel(MetadataLevel.FEATURE, MetadataLevel.RELEASE_0_4));
+    writeOffsets(2);
+    assertThat(cluster.newest().at(maxId).asText()).isEqualTo("0");
   }
 
   @Test
