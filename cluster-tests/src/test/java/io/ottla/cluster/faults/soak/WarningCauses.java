@@ -35,7 +35,7 @@ final class WarningCauses {
       new Rule("event=(kafka_connection_closed reason=disk_hung|metadata_deferred )",
           "HUNG_DISK|SLOW_DISK|SLOW_FLUSHES"),
       new Rule("event=(coordinator_not_loaded|dead_letter_not_written|atomic_write_abort_failed) .*"
-          + "([Tt]he coordinator|leader epoch .* has ended)", OUTAGES + "|REASSIGN"),
+          + "([Tt]he coordinator|leader epoch .* has ended|does not lead)", OUTAGES + "|REASSIGN"),
       new Rule("event=replica_missed_removals", OUTAGES + "|REASSIGN"),
       new Rule("event=torn_tail_cut", KILLS),
       new Rule("event=stray_log_set_aside", STARTS),
