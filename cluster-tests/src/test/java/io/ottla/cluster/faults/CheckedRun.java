@@ -15,12 +15,14 @@ import io.ottla.cluster.kit.BrokerApi;
 import io.ottla.cluster.kit.ClusterHarness;
 import io.ottla.cluster.kit.Http;
 import io.ottla.cluster.kit.Node;
+import io.ottla.cluster.kit.UnansweredException;
 import io.ottla.cluster.kit.Waiting;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.LocalTime;
 import java.time.ZoneOffset;
 import java.time.temporal.ChronoUnit;
+import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -41,6 +43,8 @@ public final class CheckedRun {
   public static final int REPLICAS = 3;
   /** The time after which a wait counts as a hang. With saturated CPUs, a JVM alone can take minutes to start. */
   public static final Duration DEADLINE = Duration.ofMinutes(5);
+  /** How long the controller can avoid a broker that has been degraded repeatedly, after its fault has ended. */
+  private static final Duration LONGEST_DEGRADATION = Duration.ofMinutes(10);
   /** How long a client retries a request. Consecutive faults can keep the cluster unavailable for minutes. */
   public static final Duration RETRY_DEADLINE = Duration.ofMinutes(10);
 
@@ -157,25 +161,52 @@ public final class CheckedRun {
 
   /** Waits for a condition. After the deadline, it saves the nodes' thread dumps and fails. */
   public void await(Supplier<String> description, BooleanSupplier condition) {
-    if (!Waiting.holdsWithin(DEADLINE, () -> {
+    await(DEADLINE, description, condition);
+  }
+
+  private void await(Duration deadline, Supplier<String> description, BooleanSupplier condition) {
+    if (!Waiting.holdsWithin(deadline, () -> {
       checkProcesses();
       return condition.getAsBoolean();
     })) {
       cluster.nodes().stream().filter(Node::isRunning).forEach(Node::dumpThreads);
-      throw new AssertionError("not within " + DEADLINE.toSeconds() + " s: " + description.get());
+      throw new AssertionError("not within " + deadline.toSeconds() + " s: " + description.get());
     }
   }
 
   /** Waits until all nodes are ready and all replicas of the permanent and internal topics are in sync. */
   public void awaitHealthy() {
+    for (String topic : awaitHealthyExceptDegraded()) {
+      await(DEADLINE.plus(LONGEST_DEGRADATION), () -> "the degraded broker's replicas of " + topic + " are in sync",
+          () -> cluster.isInSync(topic));
+    }
+  }
+
+  /** Like {@link #awaitHealthy}, but does not wait for a degraded broker. Returns the topics whose ISRs lack it. */
+  List<String> awaitHealthyExceptDegraded() {
     cluster.nodes().forEach(node -> await(() -> node + " is ready; its health is " + cluster.internal().health(node),
         () -> cluster.internal().isReady(node)));
     Node broker = cluster.brokers().getFirst();
     List<String> internal =
         Waiting.until("the internal topics", DEADLINE, cluster.api(broker)::internalTopics, () -> "");
+    List<String> incomplete = new ArrayList<>();
     Stream.concat(listTopics(broker).stream(), internal.stream())
         .filter(topic -> !topic.startsWith(RecordedTopics.TEMPORARY))
-        .forEach(topic -> await("all replicas of " + topic + " are in sync", () -> cluster.isInSync(topic)));
+        .forEach(topic -> await("all replicas of " + topic + " are in sync",
+            () -> cluster.isInSync(topic) || (lacksOnlyDegraded(broker, topic) && incomplete.add(topic))));
+    return incomplete;
+  }
+
+  private boolean lacksOnlyDegraded(Node broker, String topic) {
+    BrokerApi api = cluster.api(broker);
+    try {
+      return cluster.clientHttp().getJson(api.clusterUrl() + "/brokers/-/status", options.requestTimeout())
+          .path("data").valueStream()
+          .filter(status -> status.hasNonNull("degraded_reason"))
+          .anyMatch(status -> api.describe(topic).isInSyncExcept(status.path("broker_id").asInt()));
+    } catch (UnansweredException e) {
+      return false;
+    }
   }
 
   public boolean isCompacted(String topic) {

@@ -52,7 +52,12 @@ public final class FaultInjector {
         });
       }
       if (random.nextInt(100) < RECOVERY_PERCENT) {
-        run.awaitHealthy();
+        // Each relapse doubles a broker's recovery period, so a long run would spend most of its time waiting.
+        if (options.soak) {
+          run.awaitHealthyExceptDegraded();
+        } else {
+          run.awaitHealthy();
+        }
       }
       Waiting.pause(random.nextInt(3_000));
     }

@@ -13,6 +13,12 @@ public record TopicView(String name, List<Partition> partitions) {
         && partitions.stream().allMatch(one -> one.leader() >= 0 && one.inSync().size() == one.replicas().size());
   }
 
+  /** Returns whether each partition has a leader, and all its replicas on the other brokers are in sync. */
+  public boolean isInSyncExcept(int broker) {
+    return !partitions.isEmpty() && partitions.stream().allMatch(one -> one.leader() >= 0
+        && one.replicas().stream().allMatch(replica -> replica == broker || one.inSync().contains(replica)));
+  }
+
   /** Returns whether the partition and replica counts are as expected, and {@link #isInSync} is true. */
   public boolean isHealthy(int expectedPartitions, int expectedReplicas) {
     return isInSync() && partitions.size() == expectedPartitions
