@@ -40,7 +40,7 @@ jobs:
       matrix:
         stage: ${{ fromJSON(needs.plan.outputs.stages) }}
     runs-on: ubuntu-24.04
-    timeout-minutes: 75
+    timeout-minutes: ${{ matrix.stage == 'soak' && 100 || 75 }}
     steps:
       - uses: actions/checkout@v5
         with:

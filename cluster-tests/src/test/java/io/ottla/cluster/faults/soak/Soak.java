@@ -7,6 +7,7 @@ import io.ottla.cluster.faults.Fault;
 import io.ottla.cluster.faults.FaultInjector;
 import io.ottla.cluster.history.History;
 import io.ottla.cluster.kit.ClusterHarness;
+import io.ottla.common.metadata.InternalTopic;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -25,12 +26,18 @@ public final class Soak {
   /** On a smaller machine, the optimizing JIT compilers of the restarted nodes would leave the others no CPU time. */
   private static final int MIN_CORES_FOR_C2 = 8;
   private static final long MINUTE_MS = 60_000;
+  /**
+   * Most partitions roll a segment every ten minutes, and their open files rise and fall with that period. Each third
+   * of the second half must span a period, or {@link Growth} would compare its phases.
+   */
+  private static final int MIN_MINUTES_FOR_GROWTH = 60;
 
   private final Path directory;
   private final History history;
   private final Timeline timeline = new Timeline();
   private @Nullable ResourceSampler sampler;
   private double steadyFrom = Double.MAX_VALUE;
+  private boolean checksGrowth;
 
   /** @param directory the cluster's directory, which receives the report */
   public Soak(Path directory, History history) {
@@ -49,6 +56,11 @@ public final class Soak {
   }
 
   public void run(CheckedRun run) {
+    checksGrowth = run.options().minutes >= MIN_MINUTES_FOR_GROWTH;
+    // With their default segments, the coordinators' logs would grow for hours before their first compaction.
+    for (InternalTopic topic : InternalTopic.values()) {
+      run.configureTopic(topic.usualName(), "segment.ms", Long.toString(MINUTE_MS));
+    }
     double half = run.options().minutes / 2;
     long heapIntervalMs = Math.round(MINUTE_MS * Math.max(1, run.options().minutes / HEAP_SAMPLES));
     try (ResourceSampler started = new ResourceSampler(run.cluster(), timeline, heapIntervalMs)) {
@@ -66,8 +78,12 @@ public final class Soak {
   /** Fails if a resource has kept growing, or if a warning has no injected cause. The history must be complete. */
   public void check() throws IOException {
     assertThat(sampler).isNotNull();
-    List<String> problems = new ArrayList<>(Growth.of(sampler.samples(), steadyFrom));
-    problems.addAll(warnings(sampler).unexplained());
+    List<String> problems = new ArrayList<>(warnings(sampler).unexplained());
+    if (checksGrowth) {
+      problems.addAll(Growth.of(sampler.samples(), steadyFrom));
+    } else {
+      CheckedRun.log("the growth of the resources is not checked; that needs " + MIN_MINUTES_FOR_GROWTH + " minutes");
+    }
     assertThat(problems).as("growing resources and unexplained warnings; see %s", directory.resolve("report"))
         .isEmpty();
   }
