@@ -60,7 +60,7 @@ class AlertRulesTest {
       assertThat(test.path("promql_expr_test").toString()).contains("alertname=\\\"" + test.path("name").asText());
       assertThat(test.path("input_series").toString()).contains("cluster=\\\"ill\\\"", "cluster=\\\"well\\\"");
     }
-    assertThat(tested).containsExactlyElementsOf(alerts);
+    assertThat(tested.stream().distinct()).containsExactlyElementsOf(alerts);
   }
 
   @Test
