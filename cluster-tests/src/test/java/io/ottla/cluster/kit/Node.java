@@ -66,7 +66,9 @@ public final class Node {
     if (!isBroker()) {
       throw new IllegalStateException(this + " serves no clients");
     }
-    return settings.containsKey("ssl.bundle.client") ? spec.clientUrl().replace("http:", "https:") : spec.clientUrl();
+    boolean tls = settings.containsKey("ssl.bundle.client")
+        && !settings.getOrDefault("listener.security.protocol.map", "").contains("CLIENT:PLAINTEXT");
+    return tls ? spec.clientUrl().replace("http:", "https:") : spec.clientUrl();
   }
 
   /** Returns the base URL of the dialect's listener, or of the default listener if the dialect has none. */
