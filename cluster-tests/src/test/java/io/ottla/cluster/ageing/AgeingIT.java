@@ -52,6 +52,10 @@ class AgeingIT {
   private static final long METADATA_ENTRY_TOLERANCE = 250;
   private static final Set<String> METADATA_ENTRY_TYPES =
       Set.of("io.ottla.controller.raft.LogEntry", "io.ottla.controller.runtime.MetadataPublisher$Entry");
+  /** A broker counts the traffic of this many clients, and removes an idle client only when the table is full. */
+  private static final long CLIENT_TABLE_ENTRIES = 1_024;
+  private static final Set<String> CLIENT_TABLE_TYPES =
+      Set.of("io.ottla.broker.security.ClientTraffic$Window", "io.ottla.common.wire.replica.ClientReport$Client");
   private static final long HEAP_TOLERANCE_BYTES = 1 << 20;
 
   private final ClusterHarness young = node();
@@ -169,6 +173,9 @@ class AgeingIT {
   private static long objectTolerance(String type) {
     if (METADATA_ENTRY_TYPES.contains(type)) {
       return METADATA_ENTRY_TOLERANCE;
+    }
+    if (CLIENT_TABLE_TYPES.contains(type)) {
+      return CLIENT_TABLE_ENTRIES;
     }
     return type.startsWith("io.ottla.") ? OBJECT_TOLERANCE : Integer.MAX_VALUE;
   }
