@@ -90,6 +90,11 @@ class ShareConsumerIT {
       assertThat(List.of(record.key(), record.value(), new String(record.headers().lastHeader("h").value(), UTF_8),
           record.timestamp())).containsExactly("k" + n, "" + n, "h" + n, time + n);
     }).extracting(ConsumerRecord::value).doesNotHaveDuplicates();
+    // The client sends a broker's acknowledgements with its next fetch there, which can need more than one poll.
+    soon().untilAsserted(() -> {
+      assertThat(member.poll()).isEmpty();
+      group.assertLag(0);
+    });
     group.produce("last");
     assertThat(deliveries(member.next())).containsExactly("last#1");
     group.awaitLag(1);

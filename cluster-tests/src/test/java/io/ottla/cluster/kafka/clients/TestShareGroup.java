@@ -111,9 +111,13 @@ final class TestShareGroup implements AutoCloseable {
 
   /** Waits for this total lag. Kafka stores a start offset only with later changes, so tests cannot wait for that. */
   void awaitLag(long expected) {
-    soon().untilAsserted(() -> assertThat(offsets().values()).isNotEmpty().doesNotContainNull()
-        .allMatch(one -> one.lag().isPresent()).satisfies(
-            all -> assertThat(all.stream().mapToLong(one -> one.lag().orElseThrow()).sum()).isEqualTo(expected)));
+    soon().untilAsserted(() -> assertLag(expected));
+  }
+
+  void assertLag(long expected) throws Exception {
+    var all = offsets().values();
+    assertThat(all).isNotEmpty().doesNotContainNull().allMatch(one -> one.lag().isPresent());
+    assertThat(all.stream().mapToLong(one -> one.lag().orElseThrow()).sum()).isEqualTo(expected);
   }
 
   void awaitEmpty() {
