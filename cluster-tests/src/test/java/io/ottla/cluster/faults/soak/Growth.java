@@ -1,9 +1,12 @@
 package io.ottla.cluster.faults.soak;
 
+import io.ottla.cluster.faults.soak.Sample.Measure;
 import java.util.ArrayList;
+import java.util.EnumSet;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.stream.IntStream;
 
@@ -14,15 +17,31 @@ import java.util.stream.IntStream;
  */
 final class Growth {
   private static final int PARTS = 3;
+  /**
+   * Most partitions roll a segment every ten minutes, and their open files rise and fall with that period. Each third
+   * of a run's second half must span a period, or the check would compare its phases.
+   */
+  private static final int MIN_MINUTES_FOR_DESCRIPTORS = 60;
 
   private Growth() {
   }
 
+  /** Returns the resources whose growth a run of this duration can show. */
+  static Set<Measure> checkedIn(double runMinutes) {
+    Set<Measure> measures = EnumSet.of(Measure.HEAP, Measure.THREADS, Measure.DISK);
+    if (runMinutes >= MIN_MINUTES_FOR_DESCRIPTORS) {
+      measures.add(Measure.DESCRIPTORS);
+    }
+    return measures;
+  }
+
   /** Describes each series that keeps growing from the given minute on, or that has too few samples to tell. */
-  static List<String> of(List<Sample> samples, double fromMinute) {
+  static List<String> of(List<Sample> samples, double fromMinute, double runMinutes) {
+    Set<Measure> checked = checkedIn(runMinutes);
     Map<String, List<Sample>> series = new TreeMap<>();
-    samples.stream().filter(sample -> sample.minute() >= fromMinute).forEach(sample -> series
-        .computeIfAbsent(sample.measure().title + " of " + sample.series(), _ -> new ArrayList<>()).add(sample));
+    samples.stream().filter(sample -> sample.minute() >= fromMinute && checked.contains(sample.measure()))
+        .forEach(sample -> series
+            .computeIfAbsent(sample.measure().title + " of " + sample.series(), _ -> new ArrayList<>()).add(sample));
     List<String> problems = new ArrayList<>(series.isEmpty() ? List.of("No resource was measured.") : List.of());
     series.forEach((name, all) -> {
       if (all.size() < PARTS) {

@@ -2,14 +2,16 @@ package io.ottla.cluster.faults.soak;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.ottla.cluster.faults.soak.Sample.Measure;
 import java.util.List;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
 class GrowthTest {
   private static List<String> threads(double fromMinute, int... values) {
     return Growth.of(IntStream.range(0, values.length)
-        .mapToObj(minute -> new Sample(minute, Sample.Measure.THREADS, "node 1", values[minute])).toList(), fromMinute);
+        .mapToObj(minute -> new Sample(minute, Measure.THREADS, "node 1", values[minute])).toList(), fromMinute, 10);
   }
 
   @Test
@@ -29,6 +31,17 @@ class GrowthTest {
   void aRiseWithinTheVariationIsNoLeak() {
     assertThat(threads(0, 120, 160, 200, 140, 180, 130, 170, 210, 150, 190, 140, 180, 220, 160, 200)).isEmpty();
     assertThat(threads(0, 120, 160, 200, 140, 180, 150, 190, 230, 170, 210, 180, 220, 260, 200, 240)).hasSize(1);
+  }
+
+  @Test
+  void onlyTheFileDescriptorsNeedARunOfAnHour() {
+    List<Sample> rising = Stream.of(Measure.HEAP, Measure.THREADS, Measure.DESCRIPTORS, Measure.DISK)
+        .flatMap(
+            measure -> IntStream.range(0, 9).mapToObj(minute -> new Sample(minute, measure, "node 1", 100 * minute)))
+        .toList();
+
+    assertThat(Growth.of(rising, 0, 59)).hasSize(3).noneMatch(problem -> problem.startsWith("File descriptors"));
+    assertThat(Growth.of(rising, 0, 60)).hasSize(4).anyMatch(problem -> problem.startsWith("File descriptors"));
   }
 
   @Test

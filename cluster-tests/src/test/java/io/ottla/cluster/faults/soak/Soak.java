@@ -7,7 +7,6 @@ import io.ottla.cluster.faults.Fault;
 import io.ottla.cluster.faults.FaultInjector;
 import io.ottla.cluster.history.History;
 import io.ottla.cluster.kit.ClusterHarness;
-import io.ottla.common.metadata.InternalTopic;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -26,18 +25,13 @@ public final class Soak {
   /** On a smaller machine, the optimizing JIT compilers of the restarted nodes would leave the others no CPU time. */
   private static final int MIN_CORES_FOR_C2 = 8;
   private static final long MINUTE_MS = 60_000;
-  /**
-   * Most partitions roll a segment every ten minutes, and their open files rise and fall with that period. Each third
-   * of the second half must span a period, or {@link Growth} would compare its phases.
-   */
-  private static final int MIN_MINUTES_FOR_GROWTH = 60;
 
   private final Path directory;
   private final History history;
   private final Timeline timeline = new Timeline();
   private @Nullable ResourceSampler sampler;
   private double steadyFrom = Double.MAX_VALUE;
-  private boolean checksGrowth;
+  private double minutes;
 
   /** @param directory the cluster's directory, which receives the report */
   public Soak(Path directory, History history) {
@@ -56,13 +50,10 @@ public final class Soak {
   }
 
   public void run(CheckedRun run) {
-    checksGrowth = run.options().minutes >= MIN_MINUTES_FOR_GROWTH;
-    // With their default segments, the coordinators' logs would grow for hours before their first compaction.
-    for (InternalTopic topic : InternalTopic.values()) {
-      run.configureTopic(topic.usualName(), "segment.ms", Long.toString(MINUTE_MS));
-    }
-    double half = run.options().minutes / 2;
-    long heapIntervalMs = Math.round(MINUTE_MS * Math.max(1, run.options().minutes / HEAP_SAMPLES));
+    minutes = run.options().minutes;
+    shortenInternalSegments(run);
+    double half = minutes / 2;
+    long heapIntervalMs = Math.round(MINUTE_MS * Math.max(1, minutes / HEAP_SAMPLES));
     try (ResourceSampler started = new ResourceSampler(run.cluster(), timeline, heapIntervalMs)) {
       sampler = started;
       FaultInjector injector = new FaultInjector(run);
@@ -75,15 +66,23 @@ public final class Soak {
     }
   }
 
+  /** With their default segments, the coordinators' logs would grow for hours before their first compaction. */
+  private static void shortenInternalSegments(CheckedRun run) {
+    // A coordinator creates its topic on first use, and the selected workloads may not use every coordinator.
+    run.awaitProgress();
+    ClusterHarness cluster = run.cluster();
+    for (String topic : cluster.api(cluster.brokers().getFirst()).internalTopics()) {
+      CheckedRun.log("the segments of " + topic + " roll every minute");
+      run.configureTopic(topic, "segment.ms", Long.toString(MINUTE_MS));
+    }
+  }
+
   /** Fails if a resource has kept growing, or if a warning has no injected cause. The history must be complete. */
   public void check() throws IOException {
     assertThat(sampler).isNotNull();
     List<String> problems = new ArrayList<>(warnings(sampler).unexplained());
-    if (checksGrowth) {
-      problems.addAll(Growth.of(sampler.samples(), steadyFrom));
-    } else {
-      CheckedRun.log("the growth of the resources is not checked; that needs " + MIN_MINUTES_FOR_GROWTH + " minutes");
-    }
+    CheckedRun.log("this duration allows a check of the growth of " + Growth.checkedIn(minutes));
+    problems.addAll(Growth.of(sampler.samples(), steadyFrom, minutes));
     assertThat(problems).as("growing resources and unexplained warnings; see %s", directory.resolve("report"))
         .isEmpty();
   }
