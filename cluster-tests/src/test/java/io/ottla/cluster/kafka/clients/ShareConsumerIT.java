@@ -91,10 +91,12 @@ class ShareConsumerIT {
           record.timestamp())).containsExactly("k" + n, "" + n, "h" + n, time + n);
     }).extracting(ConsumerRecord::value).doesNotHaveDuplicates();
     // The client sends a broker's acknowledgements with its next fetch there, which can need more than one poll.
+    List<ConsumerRecord<String, String>> redelivered = new ArrayList<>();
     soon().untilAsserted(() -> {
-      assertThat(member.poll()).isEmpty();
+      redelivered.addAll(member.poll());
       group.assertLag(0);
     });
+    assertThat(redelivered).isEmpty();
     group.produce("last");
     assertThat(deliveries(member.next())).containsExactly("last#1");
     group.awaitLag(1);
