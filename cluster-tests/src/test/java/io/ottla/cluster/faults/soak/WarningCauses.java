@@ -36,6 +36,8 @@ final class WarningCauses {
           "HUNG_DISK|SLOW_DISK|SLOW_FLUSHES"),
       new Rule("event=(coordinator_not_loaded|dead_letter_not_written|atomic_write_abort_failed) .*"
           + "([Tt]he coordinator|leader epoch .* has ended|does not lead)", OUTAGES + "|REASSIGN"),
+      new Rule("event=atomic_write_abort_failed .*the peer is still starting", STARTS),
+      new Rule("event=atomic_write_abort_failed \\S+ code=NOT_ENOUGH_REPLICAS ", OUTAGES),
       new Rule("event=replica_missed_removals", OUTAGES + "|REASSIGN"),
       new Rule("event=torn_tail_cut", KILLS),
       new Rule("event=stray_log_set_aside", STARTS),
