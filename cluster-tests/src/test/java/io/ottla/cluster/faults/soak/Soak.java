@@ -69,7 +69,6 @@ public final class Soak {
   /** With their default segments, the coordinators' logs would grow for hours before their first compaction. */
   private static void shortenInternalSegments(CheckedRun run) {
     // A coordinator creates its topic on first use, and the selected workloads may not use every coordinator.
-    run.awaitProgress();
     ClusterHarness cluster = run.cluster();
     for (String topic : cluster.api(cluster.brokers().getFirst()).internalTopics()) {
       CheckedRun.log("the segments of " + topic + " roll every minute");
