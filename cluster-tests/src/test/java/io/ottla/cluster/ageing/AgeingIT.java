@@ -101,6 +101,7 @@ class AgeingIT {
       few.run(OPERATIONS, directory.resolve("young"));
       few.deleteTopics(TopicOrigin.MAX_NAMES);
       many.deleteTopics(TopicOrigin.MAX_NAMES);
+      many.addClients(2 * CLIENT_TABLE_ENTRIES); // An unbounded table would now exceed its tolerance.
       few.changeMetadata(RING_BUFFER_ENTRIES);
       many.changeMetadata(RING_BUFFER_ENTRIES);
       List<String> clients = awaitExpiry(few, many);

@@ -115,6 +115,13 @@ final class MixedWorkload implements AutoCloseable {
     admin.deleteTopics(names).all().get();
   }
 
+  /** Sends one request from each of this many new clients. */
+  void addClients(long count) {
+    for (long number = 0; number < count; number++) {
+      send("PUT", "/queues/" + JOBS, Map.of("topic", JOBS), Map.of("User-Agent", "visitor-" + number));
+    }
+  }
+
   /** Returns the groups and transactional ids that have not expired yet. */
   List<String> expiringClients() throws Exception {
     return Stream.concat(admin.listGroups().all().get().stream().map(group -> group.groupId()),
