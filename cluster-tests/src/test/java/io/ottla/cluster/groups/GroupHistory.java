@@ -1,6 +1,9 @@
 package io.ottla.cluster.groups;
 
+import io.ottla.cluster.history.Terms;
+import java.util.ArrayDeque;
 import java.util.ArrayList;
+import java.util.Deque;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -24,12 +27,15 @@ final class GroupHistory {
   /** What a member got, until it is known for how long it has it. */
   private record Given(SortedSet<Integer> partitions, long askedAt, long answeredAt) {}
 
+  private record Query(Map<Integer, Long> offsets, long end) {}
+
   private final long sessionNanos;
   private final SortedSet<String> acknowledged = new TreeSet<>();
   private final SortedSet<String> delivered = new TreeSet<>();
   private final Map<String, Given> given = new HashMap<>();
   private final List<Holding> holdings = new ArrayList<>();
   private final Map<Integer, Long> committed = new TreeMap<>();
+  private final Deque<Query> recentQueries = new ArrayDeque<>();
   private final List<String> wentBack = new ArrayList<>();
   private long answers;
   private long twice;
@@ -61,17 +67,24 @@ final class GroupHistory {
     records.values().forEach(some -> some.forEach(one -> twice += delivered.add(one) ? 0 : 1));
   }
 
-  /** What the group has committed, as a single onlooker was told one time after the other. */
-  synchronized void committed(Map<Integer, Long> offsets) {
-    offsets.forEach((partition, offset) -> {
-      long before = committed.getOrDefault(partition, 0L);
-      if (offset < before) {
+  /**
+   * Records the committed offsets that a query has returned. The queries must be sequential. A coordinator that has
+   * been replaced responds until its lease ends (M20), so a result is compared with those that are older than a lease.
+   */
+  synchronized void committed(Map<Integer, Long> offsets, long start, long end) {
+    while (!recentQueries.isEmpty() && start - recentQueries.getFirst().end() >= Terms.USUAL.lease().toNanos()) {
+      recentQueries.removeFirst().offsets()
+          .forEach((partition, offset) -> committed.merge(partition, offset, Math::max));
+    }
+    committed.forEach((partition, before) -> {
+      Long offset = offsets.get(partition);
+      if (offset == null) {
+        wentBack.add("partition " + partition + " has no offset any more");
+      } else if (offset < before) {
         wentBack.add("partition " + partition + " from " + before + " to " + offset);
       }
-      committed.put(partition, offset);
     });
-    committed.keySet().stream().filter(partition -> !offsets.containsKey(partition))
-        .forEach(partition -> wentBack.add("partition " + partition + " has no offset any more"));
+    recentQueries.addLast(new Query(offsets, end));
   }
 
   /** Acknowledged records that no member has got. */

@@ -2,6 +2,7 @@ package io.ottla.cluster.groups;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.ottla.cluster.history.Terms;
 import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
@@ -64,10 +65,12 @@ class GroupHistoryTest {
 
   @Test
   void offsetsGoBackOrGetLost() {
-    history.committed(Map.of(0, 5L, 1, 7L));
-    history.committed(Map.of(0, 6L, 1, 7L));
+    long lease = Terms.USUAL.lease().toNanos();
+    history.committed(Map.of(0, 5L, 1, 7L), 0, 1);
+    history.committed(Map.of(0, 6L, 1, 7L), 2, 3);
+    history.committed(Map.of(0, 5L, 1, 7L), lease + 2, lease + 3);
     assertThat(history.lostCommits()).isEmpty();
-    history.committed(Map.of(0, 5L));
+    history.committed(Map.of(0, 5L), lease + 3, lease + 4);
     assertThat(history.lostCommits()).hasSize(2);
   }
 }

@@ -154,9 +154,10 @@ final class HttpGroupWorkload implements Workload {
   }
 
   private void queryOffsets(Random random) {
+    long start = System.nanoTime();
     Map<Integer, Long> committed = member("", random).committed();
     if (committed != null) {
-      history.committed(committed);
+      history.committed(committed, start, System.nanoTime());
     }
     threads.pace(random, 500);
   }
