@@ -3,6 +3,9 @@ package io.ottla.cluster;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import io.ottla.cli.client.HttpTransport.Result;
+import io.ottla.cli.client.Reply;
+import io.ottla.cluster.history.Terms;
 import io.ottla.cluster.kit.BrokerApi;
 import io.ottla.cluster.kit.ClusterHarness;
 import io.ottla.cluster.kit.Impairment;
@@ -11,8 +14,12 @@ import io.ottla.cluster.kit.Ottla;
 import io.ottla.cluster.kit.SharedCluster;
 import io.ottla.cluster.kit.Waiting;
 import io.ottla.cluster.kit.WriteOutcome;
+import io.ottla.common.fault.StorageFaults;
+import io.ottla.common.http.FaultEndpoints;
 import java.time.Duration;
 import java.util.List;
+import java.util.Map;
+import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.BeforeAll;
@@ -67,6 +74,41 @@ class DegradedBrokerIT {
       clients.roundTrip();
     }
     cluster.awaitConverged(TOPIC, 6, LIMIT);
+  }
+
+  /** The broker must create logs and leader epochs before it can apply the entry that replaces it as leader. */
+  @Test
+  void aReplacedLeaderThatLagsBehindTheMetadataReportsNoStaleEndOffset() {
+    cluster.api(cluster.brokers().getFirst()).createTopic("lagging", 1, 3, LIMIT);
+    cluster.awaitHealthy(cluster.brokers().getFirst(), "lagging", 1, 3, LIMIT);
+    Node victim = Objects.requireNonNull(cluster.leader("lagging", 0));
+    Node healthy = cluster.brokers().get(victim.id() % 3);
+    BrokerApi api = cluster.api(healthy);
+    StorageFaults slow = new StorageFaults(false, 0, 4_000, false, false);
+    assertThat(cluster.internal().tell(victim, FaultEndpoints.STORAGE, slow)).isTrue();
+    try {
+      // The responses wait for the slow broker.
+      Thread.startVirtualThread(() -> api.createTopic("slowly-created", 3, 3, LIMIT));
+      Waiting.until("the topic exists", LIMIT, () -> api.topics().contains("slowly-created"));
+      List<Integer> others = cluster.brokers().stream().limit(3).map(Node::id).filter(id -> id != victim.id()).toList();
+      Thread.startVirtualThread(() -> api.administer("POST", "/topics/lagging/partitions/0/reassignment",
+          Map.of("replicas", others), LIMIT));
+      Waiting.until(victim + " has left the ISR", LIMIT,
+          () -> !api.describe("lagging").partitions().getFirst().inSync().contains(victim.id()));
+      assertThat(api.produce("lagging", List.of(BrokerApi.KeyedValue.text("k", "v")), LIMIT))
+          .containsExactly(new WriteOutcome.Acknowledged(0, 0));
+      Waiting.pause(Terms.USUAL.lease().toMillis());
+
+      long end = Waiting.until(victim + " reports the end offset", LIMIT,
+          () -> cluster.api(victim).offsets("lagging", 0, LIMIT) instanceof Result.Responded(Reply reply) && reply.ok()
+              ? reply.json().path("end_offset")
+              : null,
+          () -> "").longValue();
+      assertThat(end).isEqualTo(1);
+    } finally {
+      cluster.internal().tell(victim, FaultEndpoints.STORAGE, StorageFaults.NONE);
+    }
+    cluster.awaitHealthy(healthy, TOPIC, 6, 3, LIMIT);
   }
 
   private void assertReported(Node victim, Node healthy, String reason) {

@@ -60,7 +60,8 @@ final class Requests {
           return beat;
         })
         .thenCompose(beat -> at.controller().read().thenApply(committed -> new HeartbeatResponse(beat.fenced(),
-            beat.shouldShutdown(), beat.caughtUp(), 0, committed.index(), beat.clocks()))),
+            beat.shouldShutdown(), beat.caughtUp(), 0, committed.index(),
+            at.controller().demotionIndex(request.brokerId()), beat.clocks(), false, null))),
         Function.identity());
   }
 

@@ -197,6 +197,14 @@ public final class Controller implements AutoCloseable {
     return submit(future, raft -> loop.read(raft, future));
   }
 
+  /**
+   * Returns an index after which no applied entry has removed a leadership from the broker. After a {@link #read}, the
+   * result covers every entry that was committed before that read.
+   */
+  public long demotionIndex(int brokerId) {
+    return loop.demotions().lastIndex(brokerId);
+  }
+
   /** Adds or removes one voter; completes with the index of the committed change. */
   public CompletableFuture<Long> changeVoters(VoterChange change) {
     CompletableFuture<Long> future = new CompletableFuture<>();

@@ -59,6 +59,7 @@ final class ControllerLoop implements RaftListener {
   private final LinearizableReads reads = new LinearizableReads();
   private final WaitingCommands waiting;
   private final RecentImages recent = new RecentImages();
+  private final Demotions demotions = new Demotions();
   private final ControllerSnapshots snapshots;
   private final Map<Integer, Contact> contacts = new ConcurrentHashMap<>();
   private Role role = Role.FOLLOWER;
@@ -87,6 +88,7 @@ final class ControllerLoop implements RaftListener {
     this.pending = new PendingWrites(observer);
     this.commitIndex = control.committed().index();
     recent.reset(control.committed());
+    demotions.reset(commitIndex);
   }
 
   /** Posts work to the Raft thread, so that this loop can process the results of other threads. */
@@ -106,6 +108,10 @@ final class ControllerLoop implements RaftListener {
   /** Returns the most recent committed images. Thread-safe. */
   RecentImages recentImages() {
     return recent;
+  }
+
+  Demotions demotions() {
+    return demotions;
   }
 
   /** A command that derives the records to append, and the response, from the metadata. Runs on the Raft thread. */
@@ -246,6 +252,7 @@ final class ControllerLoop implements RaftListener {
   private void snapshotLoaded(RaftAccess raft) {
     MetadataImage image = control.committed();
     recent.reset(image);
+    demotions.reset(image.index());
     pending.applied(image.index());
     reads.applied(image);
     activateWhenApplied(raft);
@@ -336,6 +343,7 @@ final class ControllerLoop implements RaftListener {
         boolean data = entry.type() == EntryType.DATA;
         List<MetadataRecord> records = data ? MetadataJson.decode(entry.payload()) : List.of();
         MetadataDelta delta = control.applyCommitted(entry.index(), entry.term(), records);
+        demotions.committed(delta);
         elections.committed(entry.index(), records);
         publisher.publish(new MetadataPublisher.Entry(entry.index(), entry.term(),
             data ? entry.payload() : NO_RECORDS));

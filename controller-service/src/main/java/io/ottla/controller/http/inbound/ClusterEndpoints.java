@@ -187,7 +187,7 @@ final class ClusterEndpoints {
     // Confirm leadership with a majority, so that a deposed or partitioned controller cannot extend a broker's lease.
     long committed = ControllerRoutes.await(controller.read()).index();
     return new HeartbeatResponse(beat.fenced(), beat.shouldShutdown(), beat.caughtUp(), term, committed,
-        beat.clocks(), beat.reportLogs(), address.problem());
+        controller.demotionIndex(request.brokerId()), beat.clocks(), beat.reportLogs(), address.problem());
   }
 
   private Object alter(AlterPartitionsRequest request, CertifiedNode caller, Controller controller)

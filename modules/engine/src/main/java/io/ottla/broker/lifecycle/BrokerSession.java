@@ -49,8 +49,11 @@ public final class BrokerSession {
    *
    * @param fromIndex the metadata index that must be applied before the lease is valid; it covers all changes made
    *     while the broker had no lease
+   * @param demotionIndex the metadata index that must be applied before the heartbeat renews the lease; it covers all
+   *     leaderships that the controller has moved away from this broker
+   * @param renewedAt when the last earlier heartbeat that has renewed the lease was sent, or null
    */
-  private record Lease(Moment sentAt, boolean fenced, long fromIndex) {}
+  private record Lease(Moment sentAt, boolean fenced, long fromIndex, long demotionIndex, @Nullable Moment renewedAt) {}
 
   /**
    * @param sessionMs how long the lease from an acknowledged heartbeat is valid
@@ -95,10 +98,10 @@ public final class BrokerSession {
   }
 
   /**
-   * Returns whether the broker holds a valid lease: it is unfenced, its last acknowledged heartbeat was sent within the
-   * session timeout, and it has applied the metadata changes from before the lease began. Without a lease, another
-   * leader may exist, so the broker must not respond based on its local state alone. Requests that wait for the ISR
-   * need no lease.
+   * Returns whether the broker holds a valid lease: it is unfenced, it has applied the metadata changes from before the
+   * lease began, and a heartbeat that was sent within the session timeout has renewed the lease. Without a lease,
+   * another leader may exist, so the broker must not respond based on its local state alone. Requests that wait for the
+   * ISR need no lease.
    */
   public boolean leaseValid() {
     Lease now = lease;
@@ -123,7 +126,13 @@ public final class BrokerSession {
   }
 
   private boolean isCurrent(Lease now) {
-    return isRecent(now.sentAt()) && !isBehind(now);
+    Moment renewedAt = lastRenewal(now);
+    return renewedAt != null && isRecent(renewedAt) && !isBehind(now);
+  }
+
+  /** A slow disk can delay the metadata for longer than a session, while the heartbeats continue. */
+  private @Nullable Moment lastRenewal(Lease now) {
+    return catalog.image().index() >= now.demotionIndex() ? now.sentAt() : now.renewedAt();
   }
 
   private boolean isBehind(Lease now) {
@@ -152,12 +161,12 @@ public final class BrokerSession {
   /** Renews the lease after the controller has acknowledged the heartbeat sent at {@code sentAt}. */
   void acknowledged(Moment sentAt, HeartbeatResponse response) {
     Lease before = lease;
-    // A broker that stayed unfenced and renewed its lease within the session timeout cannot have been replaced as
-    // leader.
+    // A broker whose heartbeats were acknowledged without a gap continues to serve while it applies new entries.
     long fromIndex = before != null && !before.fenced() && !response.fenced() && isRecent(before.sentAt())
         ? before.fromIndex()
         : response.commitIndex();
-    lease = new Lease(sentAt, response.fenced(), fromIndex);
+    lease = new Lease(sentAt, response.fenced(), fromIndex, response.demotionIndex(),
+        before == null ? null : lastRenewal(before));
     awake = sentAt;
     catalog.updateCommitIndex(response.commitIndex());
   }

@@ -9,7 +9,7 @@ import java.util.TreeMap;
  *
  * @param brokerEpoch the epoch of the registration, or -1 before the broker has registered
  * @param fenced whether the controller has fenced this broker or does not know it yet
- * @param leaseValid whether a heartbeat was acknowledged within the session timeout
+ * @param leaseValid whether the broker has a lease (M20)
  * @param logsRecovered the number of logs recovered so far, out of the {@code logsFound} at start-up
  * @param metadataCommitIndex the highest metadata commit index known to this broker
  * @param replicasNeverInSync the number of replicas that have not been in their ISR since this process started

@@ -1,6 +1,5 @@
 package io.ottla.broker.partition;
 
-import io.ottla.broker.lifecycle.BrokerSession;
 import io.ottla.broker.log.LogSlice;
 import io.ottla.broker.log.OffsetAtTimestamp;
 import io.ottla.broker.log.PartitionLog;
@@ -22,13 +21,14 @@ import org.jspecify.annotations.Nullable;
  * A point-in-time view of the part of a replica's log that consumers may read: the records below the high watermark,
  * or below the last stable offset for a consumer of committed transactions. Thread-safe.
  *
+ * @param leased whether the broker had a lease while the replica had the role that this view belongs to
  * @param remote the offsets that only the bucket has, which start at the log start
  * @param lastStable the last stable offset that belongs to {@code highWatermark}
  * @param proven whether the high watermark is known to be current; a newly elected leader may still have an outdated
  *     value
  * @param onFollower whether the offsets are those of an in-sync follower, which can lag behind the leader's
  */
-record CommittedLog(PartitionLog log, BrokerSession session, RemoteRange remote, long highWatermark, long lastStable,
+record CommittedLog(PartitionLog log, boolean leased, RemoteRange remote, long highWatermark, long lastStable,
     long logEnd, int leaderEpoch, boolean proven, boolean onFollower) {
   /** The size of the reads that search for the next visible record. */
   private static final int SKIP_PAGE_BYTES = 64 * 1024;
@@ -107,7 +107,7 @@ record CommittedLog(PartitionLog log, BrokerSession session, RemoteRange remote,
    * leader and appended beyond this log's end.
    */
   private void requireLease() {
-    if (!session.leaseValid()) {
+    if (!leased) {
       throw new OttlaException(ErrorCode.NOT_LEADER, "this broker has no valid lease from the controllers and may no "
           + "longer be the leader");
     }

@@ -173,7 +173,7 @@ public final class ConsumerReads {
   private CommittedLog committed(int leaderEpoch, boolean proven, boolean onFollower) {
     long localStart = log.logStartOffset();
     RemoteRange remote = new RemoteRange(log, context.remote(), replica.remote(), replica.logStart(), localStart);
-    return new CommittedLog(log, context.session(), remote, replica.highWatermark(),
+    return new CommittedLog(log, context.session().leaseValid(), remote, replica.highWatermark(),
         replica.readableEnd(Isolation.READ_COMMITTED), log.logEndOffset(), leaderEpoch, proven, onFollower);
   }
 

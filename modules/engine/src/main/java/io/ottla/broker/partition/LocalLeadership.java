@@ -142,7 +142,8 @@ final class LocalLeadership implements Leadership {
 
   @Override
   public boolean isCertain() {
-    return context.session().leaseValid();
+    // The lease comes first, because applying the entry that ends this leadership can make the lease valid again.
+    return context.session().leaseValid() && replica.newestLeaderEpoch() == epoch && !replica.isSuperseded();
   }
 
   @Override

@@ -34,6 +34,11 @@ class BrokerSessionTest {
     session.acknowledged(session.now(), new HeartbeatResponse(fenced, false, true, 1, log.end(), null));
   }
 
+  private void beatAfterDemotion(long index) {
+    session.acknowledged(session.now(),
+        new HeartbeatResponse(false, false, true, 1, log.end(), index, null, false, null));
+  }
+
   private void assertServes() {
     assertThat(session.leaseValid()).isTrue();
     assertThat(session.outdated()).isFalse();
@@ -51,6 +56,46 @@ class BrokerSessionTest {
     pass(SESSION_MS - 1);
     beat(false);
     assertServes();
+  }
+
+  @Test
+  void heartbeatsDoNotRenewTheLeaseWhileADemotionIsNotApplied() {
+    log.create("t", 1, 1);
+    long demotion = log.end();
+    for (int beats = 0; beats < 3; beats++) {
+      pass(SESSION_MS / 4);
+      beatAfterDemotion(demotion);
+      assertServes();
+    }
+    pass(SESSION_MS / 4);
+    beatAfterDemotion(demotion);
+    assertThat(session.leaseValid()).isFalse();
+    assertThat(session.outdated()).as("requests that wait for the ISR are rejected").isFalse();
+
+    applied.catchUp();
+    assertServes();
+  }
+
+  @Test
+  void theLeaseContinuesIfEachDemotionIsAppliedBeforeTheNextHeartbeat() {
+    for (int beats = 0; beats < 8; beats++) {
+      log.create("t" + beats, 1, 1);
+      pass(SESSION_MS / 4);
+      beatAfterDemotion(log.end());
+      assertServes();
+      applied.catchUp();
+    }
+  }
+
+  @Test
+  void otherUnappliedEntriesDoNotEndTheLease() {
+    long demotion = log.end();
+    log.create("t", 1, 1);
+    for (int beats = 0; beats < 8; beats++) {
+      pass(SESSION_MS / 4);
+      beatAfterDemotion(demotion);
+      assertServes();
+    }
   }
 
   @Test

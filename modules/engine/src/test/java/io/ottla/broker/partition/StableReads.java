@@ -10,7 +10,7 @@ public final class StableReads {
 
   public static ReadOutcome.Ok read(Partition leader, long offset, int maxBytes, long lastStableOffset) {
     CommittedLog actual = leader.committed();
-    CommittedLog changed = new CommittedLog(actual.log(), actual.session(), actual.remote(), actual.highWatermark(),
+    CommittedLog changed = new CommittedLog(actual.log(), actual.leased(), actual.remote(), actual.highWatermark(),
         lastStableOffset, actual.logEnd(), actual.leaderEpoch(), actual.proven(), actual.onFollower());
     return Objects.requireNonNull(changed.read(offset, Isolation.READ_COMMITTED, maxBytes, 0, HeldMemory.unlimited()));
   }
