@@ -92,6 +92,11 @@ public final class NodeProbe {
     return countInProc("task");
   }
 
+  /** See {@link ThreadDump#inUse}. */
+  public Map<String, Integer> threadsInUse() throws IOException, InterruptedException {
+    return ThreadDump.inUse(jcmd("Thread.print"));
+  }
+
   /** Returns the number of open file descriptors. Requires Linux. */
   public long descriptors() throws IOException {
     return countInProc("fd");

@@ -13,7 +13,7 @@ import java.util.stream.IntStream;
 /**
  * Finds the resources that keep growing. It divides each series into thirds, and compares their medians, which ignore
  * the peaks during faults. A series keeps growing if both steps exceed half of its tolerance, and if the middle half of
- * its last third is above that of its first third. The size of a thread pool varies by much more than the tolerance.
+ * its last third is above that of its first third. The number of busy threads varies by more than the tolerance.
  */
 final class Growth {
   private static final int PARTS = 3;

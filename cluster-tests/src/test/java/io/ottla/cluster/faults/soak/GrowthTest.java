@@ -17,7 +17,7 @@ class GrowthTest {
   @Test
   void aSteadyRiseIsALeakEvenIfTheLastSampleIsLow() {
     assertThat(threads(0, 50, 52, 54, 58, 60, 62, 66, 68, 40))
-        .containsExactly("Threads of node 1 keeps growing: 52.0, 60.0, 66.0");
+        .containsExactly("Threads in use of node 1 keeps growing: 52.0, 60.0, 66.0");
   }
 
   @Test

@@ -12,6 +12,7 @@ import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.concurrent.Executors;
@@ -22,6 +23,7 @@ import java.util.concurrent.TimeUnit;
 final class ResourceSampler implements AutoCloseable {
   private static final double MIB = 1 << 20;
   private static final long INTERVAL_MS = 20_000;
+  private static final long THREAD_DUMP_INTERVAL_MS = 60_000;
   private static final int LISTED_CLASSES = 15;
 
   private final ClusterHarness cluster;
@@ -29,6 +31,7 @@ final class ResourceSampler implements AutoCloseable {
   private final ScheduledExecutorService thread = Executors.newSingleThreadScheduledExecutor();
   private final List<Sample> samples = new ArrayList<>();
   private final List<LogWarnings.Injected> pauses = new ArrayList<>();
+  private final List<String> threadNames = new ArrayList<>();
   private final Map<Integer, Heaps> heaps = new TreeMap<>();
 
   /** The first and the last live objects of a node's latest process, by class. */
@@ -47,6 +50,7 @@ final class ResourceSampler implements AutoCloseable {
     this.cluster = cluster;
     this.timeline = timeline;
     repeat(INTERVAL_MS, this::measureProcess);
+    repeat(THREAD_DUMP_INTERVAL_MS, this::measureThreads);
     repeat(heapIntervalMs, this::measureHeap);
   }
 
@@ -68,7 +72,7 @@ final class ResourceSampler implements AutoCloseable {
   }
 
   private void measureProcess(Node node, NodeProbe probe) throws IOException {
-    add(node, Measure.THREADS, probe.threads());
+    add(node, Measure.ALL_THREADS, probe.threads());
     add(node, Measure.DESCRIPTORS, probe.descriptors());
     add(node, Measure.DISK, probe.diskBytes() / MIB);
   }
@@ -83,12 +87,22 @@ final class ResourceSampler implements AutoCloseable {
         (old, now) -> old.pid() == pid ? new Heaps(pid, old.first(), heap) : now);
   }
 
+  private void measureThreads(Node node, NodeProbe probe) throws IOException, InterruptedException {
+    Map<String, Integer> inUse = probe.threadsInUse();
+    add(node, Measure.THREADS, inUse.values().stream().mapToInt(Integer::intValue).sum());
+    threadNames.add(String.format(Locale.ROOT, "minute %.1f node %d %s", timeline.now(), node.id(), inUse));
+  }
+
   private void add(Node node, Measure measure, double value) {
     samples.add(new Sample(timeline.now(), measure, "node " + node.id(), value));
   }
 
   List<Sample> samples() {
     return samples;
+  }
+
+  List<String> threadNames() {
+    return threadNames;
   }
 
   List<LogWarnings.Injected> pauses() {

@@ -9,7 +9,9 @@ record Sample(double minute, Measure measure, String series, double value) {
   enum Measure {
     LATENCY("Latency of acknowledged records (ms)", Double.MAX_VALUE),
     HEAP("Live heap (MiB)", 8),
-    THREADS("Threads", 10),
+    /** Is only plotted, because the idle threads of the pools follow the recent peaks of the load. */
+    ALL_THREADS("Threads", Double.MAX_VALUE),
+    THREADS("Threads in use", 10),
     DESCRIPTORS("File descriptors", 100),
     DISK("Disk use (MiB)", 32);
 

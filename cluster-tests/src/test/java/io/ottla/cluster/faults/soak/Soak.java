@@ -111,6 +111,7 @@ public final class Soak {
         Stream.concat(Stream.of(Sample.CSV_HEADER), samples.stream().map(Sample::csv)).toList());
     Files.writeString(report.resolve("soak.svg"), SoakPlot.svg(samples, steadyFrom));
     Files.write(report.resolve("classes.txt"), sampler.grownClasses());
+    Files.write(report.resolve("threads.txt"), sampler.threadNames());
     Files.write(report.resolve("warnings.txt"), warnings(sampler).summary());
     CheckedRun.log("the report is in " + report);
   }
