@@ -15,6 +15,7 @@ import io.ottla.common.metadata.MetadataRecord.TopicRecord;
 import io.ottla.common.metadata.PartitionState;
 import java.util.List;
 import java.util.UUID;
+import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
@@ -43,7 +44,7 @@ class DemotionsTest {
     return image.index();
   }
 
-  private long change(List<Integer> isr, Integer leader) {
+  private long change(@Nullable List<Integer> isr, @Nullable Integer leader) {
     return commit(new PartitionChange(TOPIC, 0, null, isr, null, null, null, null, leader, null, null));
   }
 
