@@ -13,6 +13,7 @@ import io.ottla.controller.raft.LogEntry;
 import io.ottla.controller.raft.RaftConfig;
 import io.ottla.controller.raft.RaftMessage;
 import io.ottla.controller.raft.Role;
+import io.ottla.controller.raft.SnapshotId;
 import io.ottla.controller.raft.VoterChange;
 import io.ottla.controller.raft.VoterSet;
 import java.util.List;
@@ -140,5 +141,24 @@ final class ControllerByHandTest {
     assertThat(newestSnapshot(controller)).isEqualTo(3);
     hand.pass(controller, 20_000);
     assertThat(newestSnapshot(controller)).isEqualTo(3);
+  }
+
+  /** The follower has not seen the snapshot's entries, so any of them may have demoted a broker (M20). */
+  @Test
+  void installedSnapshotCountsAsADemotionOfEveryBroker() throws Exception {
+    Controller leader = hand.leader(3);
+    register(leader, 11);
+    var _ = leader.snapshot();
+    hand.pass(leader, 100);
+    SnapshotId id = leader.snapshots().newest().orElseThrow().id();
+    byte[] file = leader.snapshots().read(id, 0, 1 << 20);
+    hand.peers.silent = true;
+    Controller follower = hand.controller(3);
+    assertThat(follower.demotionIndex(11)).isZero();
+
+    var _ = follower.receive(new RaftMessage.SnapshotRequest(ByHand.next(follower, ByHand.key(2), id.lastTerm() + 1),
+        id, 0, file, file.length));
+    hand.pass(follower, 100);
+    assertThat(follower.demotionIndex(11)).isPositive().isEqualTo(id.lastIndex());
   }
 }

@@ -177,6 +177,7 @@ final class GuardedCluster {
     final LocalReplica replica;
     final Partition partition;
     final GuardedPartition guarded;
+    final BrokerSession session;
     /** The broker's monotonic clock, on which its lease expires. */
     long uptimeMs;
     private final int broker;
@@ -196,7 +197,7 @@ final class GuardedCluster {
       log = store.log(id).orElseGet(() -> store.create(new PartitionMetadata(id, "orders", new UUID(3, ++sequence))));
       log.updateConfig(CONFIG);
       BrokerClock clock = new BrokerClock(() -> uptimeMs, () -> NOW + uptimeMs, List.of());
-      BrokerSession session = new BrokerSession(broker, 600_000, clock, () -> NOW + uptimeMs, new MetadataCatalog());
+      session = new BrokerSession(broker, 600_000, clock, () -> NOW + uptimeMs, new MetadataCatalog());
       Leases.grant(session);
       PartitionContext context = new PartitionContext(clock, session, this, true, purgatory, _ -> {}, (_, _) -> {},
           (_, e) -> fail(e), GuardedCluster::fail, new LongAdder(), new PartitionObserver() {});
