@@ -51,6 +51,8 @@ class PartitionIT {
   private static final Duration QUIET = Duration.ofMillis(1_500L * SCALE);
   private static final int WARM_UP = 30;
   private static final Duration CHANGING = Duration.ofSeconds(6L * SCALE);
+  /** Without this limit, a fast machine creates more replicas in that time than the broker's heap allows. */
+  private static final int MAX_TOPICS_WHILE_CHANGING = 800;
 
   @RegisterExtension
   static final SharedCluster SHARED = new SharedCluster(ClusterHarness.of(3, 1)
@@ -211,7 +213,10 @@ class PartitionIT {
     Random choice = new Random(SEED);
     CompletableFuture<Void> client = CompletableFuture.runAsync(() -> {
       while (System.nanoTime() < end) {
-        create(CLUSTER.controllers().get(choice.nextInt(3)));
+        long next = System.nanoTime() + CHANGING.toNanos() / MAX_TOPICS_WHILE_CHANGING;
+        if (create(CLUSTER.controllers().get(choice.nextInt(3))).kind() == Kind.ACKNOWLEDGED) {
+          Waiting.pause(Math.max(0, TimeUnit.NANOSECONDS.toMillis(next - System.nanoTime()) + 1));
+        }
       }
     });
 
