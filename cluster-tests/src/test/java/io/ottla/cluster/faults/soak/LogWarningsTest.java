@@ -17,6 +17,8 @@ class LogWarningsTest {
       10:00:05 | WARN  | event=upload_failed reason="NullPointerException"  | 1
       10:00:00 | WARN  | event=upload_failed reason="The download of k failed: java.net.SocketException: reset" | 0
       10:02:11 | WARN  | event=upload_failed reason="The download of k failed: java.net.SocketException: reset" | 1
+      10:00:00 | WARN  | event=upload_failed reason="The download of k failed: java.io.EOFException: the response" | 0
+      10:00:05 | WARN  | event=upload_failed reason="The download of k failed: java.io.EOFException: a file" | 1
       10:00:05 | WARN  | event=upload_failed reason="The download of k failed: java.nio.file.FileSystemException" | 1
       10:00:05 | WARN  | event=broker_fenced broker=101                     | 1
       10:00:05 | ERROR | A library has failed                               | 1

@@ -47,6 +47,7 @@ final class WarningCauses {
       new Rule("event=controller_failed thread=raft-storage ", "DISK_FULL|FORCE_FAILS"),
       new Rule(BUCKET_WORK + ".*s3://", BUCKET),
       new Rule(BUCKET_WORK + ".*The download of \\S+ failed: java\\.net\\.Socket(Timeout)?Exception", BUCKET),
+      new Rule(BUCKET_WORK + ".*The download of \\S+ failed: java\\.io\\.EOFException: the response", BUCKET),
       new Rule(BUCKET_WORK + ".*controller", OUTAGES),
       new Rule(BUCKET_WORK + ".*The commit has leader epoch", OUTAGES + "|REASSIGN"),
       new Rule(BUCKET_WORK + ".*No checkpoint was written within", OUTAGES + "|" + BUCKET),
