@@ -2,6 +2,7 @@ package io.ottla.cluster.faults.records;
 
 import ch.qos.logback.classic.Level;
 import ch.qos.logback.classic.Logger;
+import io.ottla.cluster.faults.CheckedRun;
 import io.ottla.cluster.faults.WorkloadContext;
 import io.ottla.cluster.faults.records.RecordedGroup.Progress;
 import io.ottla.cluster.history.Event;
@@ -38,6 +39,7 @@ final class KafkaMember implements RecordedGroup.Member, ConsumerRebalanceListen
   private static final Duration CLOSE_TIMEOUT = Duration.ofSeconds(10);
   /** If the poll interval ends while a KIP-848 consumer closes without leaving, it loops until this timeout. */
   private static final Duration SUSPEND_TIMEOUT = Duration.ofSeconds(2);
+  private static final String POSITION_RACE = "Cannot set a new position without a valid current position";
 
   static {
     // That loop logs a stack trace in each turn.
@@ -52,6 +54,7 @@ final class KafkaMember implements RecordedGroup.Member, ConsumerRebalanceListen
   }
 
   private final RecordedGroup group;
+  private final Protocol protocol;
   private final String name;
   private final Consumer<String, String> consumer;
   private final Map<Integer, Long> assignedAt = new HashMap<>();
@@ -60,6 +63,7 @@ final class KafkaMember implements RecordedGroup.Member, ConsumerRebalanceListen
 
   KafkaMember(RecordedGroup group, Protocol protocol, WorkloadContext context) {
     this.group = group;
+    this.protocol = protocol;
     this.name = group.newMemberName(protocol.name());
     Map<String, Object> settings = context.kafkaSettings(Map.of("group.id", group.id(),
         "client.id", group.id() + "-" + name, "enable.auto.commit", false, "auto.offset.reset", "earliest",
@@ -81,7 +85,7 @@ final class KafkaMember implements RecordedGroup.Member, ConsumerRebalanceListen
   @Override
   public void poll() {
     long start = System.nanoTime();
-    ConsumerRecords<String, String> polled = consumer.poll(POLL);
+    ConsumerRecords<String, String> polled = pollConsumer();
     long end = System.nanoTime();
     for (TopicPartition source : polled.partitions()) {
       int partition = source.partition();
@@ -92,6 +96,24 @@ final class KafkaMember implements RecordedGroup.Member, ConsumerRebalanceListen
           new Progress(Objects.requireNonNull(assignedAt.get(partition), "not assigned"), first, first));
       group.delivered(name, partition, before.offset(), records, start, end);
       progress.put(partition, new Progress(before.assignedAt(), before.from(), records.getLast().offset() + 1));
+    }
+  }
+
+  /**
+   * The KIP-848 consumer of Kafka 4.4.0 fails if its network thread learns of a new leader while a poll deserializes
+   * records, also against Apache Kafka. The failed poll can drop records whose positions it has already advanced, so a
+   * new member must continue from the committed offsets.
+   */
+  private ConsumerRecords<String, String> pollConsumer() {
+    try {
+      return consumer.poll(POLL);
+    } catch (IllegalStateException e) {
+      if (protocol != Protocol.KIP_848 || !POSITION_RACE.equals(e.getMessage())) {
+        throw e;
+      }
+      CheckedRun.log("the member " + name + " of " + group.id() + " stops after a race in its client: " + e);
+      usable = false;
+      return ConsumerRecords.empty();
     }
   }
 
