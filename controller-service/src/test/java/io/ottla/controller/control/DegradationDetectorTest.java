@@ -139,6 +139,18 @@ class DegradationDetectorTest {
     assertThat(secondsUntilRecovery()).isEqualTo(15);
   }
 
+  @ParameterizedTest
+  @CsvSource({"750, 4", "1500, 15"})
+  void aSlowSecondRestartsTheRecoveryPeriod(long slowMs, long remainingSeconds) {
+    world.degrade(3);
+    world.flushMs.clear();
+    world.pass(10_000);
+    world.roundTripMs = (_, to) -> to == 3 ? 400 : 2;
+    world.pass(slowMs);
+    world.roundTripMs = (_, _) -> 2;
+    assertThat(secondsUntilRecovery()).isEqualTo(remainingSeconds);
+  }
+
   @Test
   void aFaultThatComesAndGoesEveryTwentySecondsReturnsOnlyOnce() {
     for (int cycle = 0; cycle < 10; cycle++) {
