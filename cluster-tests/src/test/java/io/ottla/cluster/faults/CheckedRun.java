@@ -57,6 +57,7 @@ public final class CheckedRun {
   private final Map<String, Workload> workloads = new LinkedHashMap<>();
   private volatile Predicate<Node> reachable = _ -> true;
   private volatile long availableSince = Long.MAX_VALUE;
+  private volatile boolean awaitingDegradedBroker;
 
   private CheckedRun(ClusterHarness cluster, RunOptions options, HistoryWriter history, ClientThreads threads) {
     this.cluster = cluster;
@@ -176,10 +177,21 @@ public final class CheckedRun {
 
   /** Waits until all nodes are ready and all replicas of the permanent and internal topics are in sync. */
   public void awaitHealthy() {
-    for (String topic : awaitHealthyExceptDegraded()) {
-      await(DEADLINE.plus(LONGEST_DEGRADATION), () -> "the degraded broker's replicas of " + topic + " are in sync",
-          () -> cluster.isInSync(topic));
+    List<String> incomplete = awaitHealthyExceptDegraded();
+    awaitingDegradedBroker = !incomplete.isEmpty();
+    try {
+      for (String topic : incomplete) {
+        await(DEADLINE.plus(LONGEST_DEGRADATION), () -> "the degraded broker's replicas of " + topic + " are in sync",
+            () -> cluster.isInSync(topic));
+      }
+    } finally {
+      awaitingDegradedBroker = false;
     }
+  }
+
+  /** Returns whether the run waits for the end of a recovery period, which the pause of a node can restart. */
+  public boolean isAwaitingDegradedBroker() {
+    return awaitingDegradedBroker;
   }
 
   /** Like {@link #awaitHealthy}, but does not wait for a degraded broker. Returns the topics whose ISRs lack it. */

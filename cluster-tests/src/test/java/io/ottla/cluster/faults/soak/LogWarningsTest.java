@@ -30,4 +30,17 @@ class LogWarningsTest {
     warnings.add("node-101.log", "2030-01-01T%s.000Z %-5s [a thread] Logger %s".formatted(time, level, message));
     assertThat(warnings.unexplained()).hasSize(unexplained);
   }
+
+  @ParameterizedTest
+  @CsvSource(delimiter = '|', textBlock = """
+      PAUSES       | event=groups_not_loaded epoch=7 reason="leader epoch 7 of t-0 has ended"        | true
+      REASSIGN     | event=coordinator_not_loaded epoch=7 reason="leader epoch 7 of t-0 has ended"   | true
+      BUCKET_FAILS | event=groups_not_loaded epoch=7 reason="leader epoch 7 of t-0 has ended"        | false
+      PAUSES       | event=groups_not_loaded epoch=7 reason="unknown record type"                    | false
+      UNREACHABLE  | event=dead_letter_not_written queue=jobs reason="The leader cannot be reached." | true
+      UNREACHABLE  | event=dead_letter_not_written queue=jobs reason="The topic does not exist."     | false
+      """)
+  void anOutageExplainsOnlyTheFailuresOfALeaderChange(String fault, String message, boolean explained) {
+    assertThat(WarningCauses.explain(message, List.of(fault))).isEqualTo(explained);
+  }
 }

@@ -26,6 +26,7 @@ final class ResourceSampler implements AutoCloseable {
   private static final long THREAD_DUMP_INTERVAL_MS = 60_000;
   private static final int LISTED_CLASSES = 15;
 
+  private final CheckedRun run;
   private final ClusterHarness cluster;
   private final Timeline timeline;
   private final ScheduledExecutorService thread = Executors.newSingleThreadScheduledExecutor();
@@ -46,8 +47,9 @@ final class ResourceSampler implements AutoCloseable {
   }
 
   /** @param heapIntervalMs the interval for the heap, whose measurement pauses the node */
-  ResourceSampler(ClusterHarness cluster, Timeline timeline, long heapIntervalMs) {
-    this.cluster = cluster;
+  ResourceSampler(CheckedRun run, Timeline timeline, long heapIntervalMs) {
+    this.run = run;
+    this.cluster = run.cluster();
     this.timeline = timeline;
     repeat(INTERVAL_MS, this::measureProcess);
     repeat(THREAD_DUMP_INTERVAL_MS, this::measureThreads);
@@ -78,6 +80,11 @@ final class ResourceSampler implements AutoCloseable {
   }
 
   private void measureHeap(Node node, NodeProbe probe) throws IOException, InterruptedException {
+    // A pause of the degraded broker, or an election after a controller's pause, would restart the recovery period.
+    if (run.isAwaitingDegradedBroker()) {
+      CheckedRun.log("the heap of " + node + " is not measured while a degraded broker recovers");
+      return;
+    }
     long pid = node.pid();
     Instant start = Instant.now();
     Map<String, Usage> heap = probe.heap();

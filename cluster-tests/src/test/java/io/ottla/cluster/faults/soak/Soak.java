@@ -54,7 +54,7 @@ public final class Soak {
     shortenInternalSegments(run);
     double half = minutes / 2;
     long heapIntervalMs = Math.round(MINUTE_MS * Math.max(1, minutes / HEAP_SAMPLES));
-    try (ResourceSampler started = new ResourceSampler(run.cluster(), timeline, heapIntervalMs)) {
+    try (ResourceSampler started = new ResourceSampler(run, timeline, heapIntervalMs)) {
       sampler = started;
       FaultInjector injector = new FaultInjector(run);
       injector.run(half, _ -> true);

@@ -16,6 +16,8 @@ final class WarningCauses {
   /** The faults that make a node unavailable or slow. */
   private static final String OUTAGES =
       STARTS + "|STOP|PAUSES|CUT|LATE|UNREACHABLE|SLOW_LINK|SLOW_DISK|SLOW_FLUSHES|HUNG_DISK|" + HEAP_PROBE;
+  private static final String LEADER_CHANGE = "([Tt]he coordinator|leader epoch .* has ended|does not lead"
+      + "|The leader cannot be reached|The leader's response was lost)";
   private static final String BUCKET = "BUCKET_FAILS|BUCKET_HANGS";
   private static final String BUCKET_WORK =
       "event=(upload|copy|remote_deletion|remote_read|cluster_checkpoint|cluster_checkpoint_prune|bucket_check)_failed";
@@ -34,8 +36,8 @@ final class WarningCauses {
       new Rule("event=node_tls_failed .*handshake timed out", OUTAGES),
       new Rule("event=(kafka_connection_closed reason=disk_hung|metadata_deferred )",
           "HUNG_DISK|SLOW_DISK|SLOW_FLUSHES"),
-      new Rule("event=(coordinator_not_loaded|dead_letter_not_written|atomic_write_abort_failed) .*"
-          + "([Tt]he coordinator|leader epoch .* has ended|does not lead)", OUTAGES + "|REASSIGN"),
+      new Rule("event=((coordinator|groups)_not_loaded|dead_letter_not_written|atomic_write_abort_failed) .*"
+          + LEADER_CHANGE, OUTAGES + "|REASSIGN"),
       new Rule("event=atomic_write_abort_failed .*the peer is still starting", STARTS),
       new Rule("event=atomic_write_abort_failed \\S+ code=NOT_ENOUGH_REPLICAS ", OUTAGES),
       new Rule("event=replica_missed_removals", OUTAGES + "|REASSIGN"),
