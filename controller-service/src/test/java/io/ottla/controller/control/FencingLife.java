@@ -61,6 +61,8 @@ final class FencingLife {
     long cutUntilMs;
     long lyingUntilMs;
     long diedMs = -1;
+    /** The first connection of the dead process's watch went to its successor. */
+    boolean replacedUnwatched;
     long lastArrivalMs = Long.MIN_VALUE;
     boolean heardByThisController;
     long lastHintMs = Long.MIN_VALUE;
@@ -81,7 +83,7 @@ final class FencingLife {
     final RefusalTracker judge = new RefusalTracker(5, QUIET_MS);
     boolean connected;
     boolean ended;
-    long connectedMs;
+    long connectedMs = -1;
 
     Watch(long epoch) {
       this.epoch = epoch;
@@ -90,6 +92,8 @@ final class FencingLife {
 
   final TestCluster cluster = new TestCluster();
   final List<Long> noticedMs = new ArrayList<>();
+  /** The times until the fencing of processes that were replaced before the watch had ever connected to them. */
+  final List<Long> replacedMs = new ArrayList<>();
   int fencings;
   int falseFencings;
   int losses;
@@ -198,6 +202,7 @@ final class FencingLife {
     broker.epoch = epoch;
     broker.storedEpoch = epoch;
     broker.diedMs = -1;
+    broker.replacedUnwatched = false;
     broker.lastArrivalMs = cluster.nowMs;
     broker.lastHintMs = Long.MIN_VALUE;
     broker.slowestGapMs = 0;
@@ -320,6 +325,7 @@ final class FencingLife {
       }
       after(verdict.pauseMs(), () -> attempt(watch, broker));
     } else {
+      broker.replacedUnwatched |= watch.connectedMs < 0 && broker.diedMs >= 0;
       watch.judge.connected();
       watch.connected = true;
       watch.connectedMs = cluster.nowMs;
@@ -369,7 +375,7 @@ final class FencingLife {
     fencings++;
     long silentMs = cluster.nowMs - broker.lastArrivalMs;
     if (broker.diedMs >= 0) {
-      noticedMs.add(cluster.nowMs - broker.diedMs);
+      (broker.replacedUnwatched ? replacedMs : noticedMs).add(cluster.nowMs - broker.diedMs);
     }
     if (silentMs >= TestCluster.SESSION_MS) {
       return;

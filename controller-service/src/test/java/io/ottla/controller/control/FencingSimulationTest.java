@@ -59,12 +59,26 @@ class FencingSimulationTest {
   @Tag("simulation")
   @Test
   void aDeadProcessIsFencedAtOnce() {
-    live(life -> assertThat(life.noticedMs).as("worst: its last heartbeat was read after the refusal")
-        .allMatch(ms -> ms < TestCluster.SESSION_MS / 2), List.of(Fault.CRASH), runs -> {
-          assertThat(noticedMs).hasSizeGreaterThan(runs);
-          noticedMs.sort(null);
-          assertThat(noticedMs.get(noticedMs.size() / 2)).as("median").isLessThanOrEqualTo(20);
-        });
+    live(FencingSimulationTest::assertFencedInTime, List.of(Fault.CRASH), runs -> {
+      assertThat(noticedMs).hasSizeGreaterThan(runs);
+      noticedMs.sort(null);
+      assertThat(noticedMs.get(noticedMs.size() / 2)).as("median").isLessThanOrEqualTo(20);
+    });
+  }
+
+  @Test
+  void aProcessThatIsReplacedBeforeItWasWatchedIsFencedWhenItsSessionExpires() {
+    FencingLife life = new FencingLife(224_601_510, EnumSet.of(Fault.CRASH));
+    life.live();
+    assertThat(life.replacedMs).hasSize(1);
+    assertFencedInTime(life);
+  }
+
+  private static void assertFencedInTime(FencingLife life) {
+    assertThat(life.noticedMs).as("worst: its last heartbeat was read after the refusal")
+        .allMatch(ms -> ms < TestCluster.SESSION_MS / 2);
+    assertThat(life.replacedMs).as("the session, a heartbeat in transit and a tick")
+        .allMatch(ms -> ms < TestCluster.SESSION_MS + 50);
   }
 
   @Tag("simulation")
