@@ -26,6 +26,10 @@ final class FencingLife {
   private static final long HEARTBEAT_MS = 300;
   private static final long QUIET_MS = TestCluster.SESSION_MS / 5;
   private static final long ATTEMPT_LIMIT_MS = 500;
+  /** The pause of a watch after its first hint. */
+  private static final long HINT_PAUSE_MS = 100;
+  /** A heartbeat in transit and in the queue, and a tick. */
+  private static final long SLACK_MS = 50;
 
   /** What may happen to a broker, its connections, or what is said about it. */
   enum Fault {
@@ -61,8 +65,9 @@ final class FencingLife {
     long cutUntilMs;
     long lyingUntilMs;
     long diedMs = -1;
-    /** The first connection of the dead process's watch went to its successor. */
+    /** The first connection of the dead process's watch went to its successor, before a hint could take effect. */
     boolean replacedUnwatched;
+    boolean fencedSinceDeath;
     long lastArrivalMs = Long.MIN_VALUE;
     boolean heardByThisController;
     long lastHintMs = Long.MIN_VALUE;
@@ -203,6 +208,7 @@ final class FencingLife {
     broker.storedEpoch = epoch;
     broker.diedMs = -1;
     broker.replacedUnwatched = false;
+    broker.fencedSinceDeath = false;
     broker.lastArrivalMs = cluster.nowMs;
     broker.lastHintMs = Long.MIN_VALUE;
     broker.slowestGapMs = 0;
@@ -325,11 +331,21 @@ final class FencingLife {
       }
       after(verdict.pauseMs(), () -> attempt(watch, broker));
     } else {
-      broker.replacedUnwatched |= watch.connectedMs < 0 && broker.diedMs >= 0;
+      broker.replacedUnwatched |= watch.connectedMs < 0 && broker.diedMs >= 0
+          && cluster.nowMs - broker.diedMs < refusalsNeededMs(broker) + SLACK_MS;
       watch.judge.connected();
       watch.connected = true;
       watch.connectedMs = cluster.nowMs;
     }
+  }
+
+  /**
+   * Returns how long a watch that has never been connected must see refusals before its hint fences the broker. If a
+   * late heartbeat has undone a fencing, the controller ignores the first hint, because that hint carries a time within
+   * the quiet period after the heartbeat.
+   */
+  private static long refusalsNeededMs(Broker broker) {
+    return broker.fencedSinceDeath ? QUIET_MS + HINT_PAUSE_MS + QUIET_MS : QUIET_MS;
   }
 
   private void hint(Broker broker, long epoch, long observedMs) {
@@ -376,6 +392,7 @@ final class FencingLife {
     long silentMs = cluster.nowMs - broker.lastArrivalMs;
     if (broker.diedMs >= 0) {
       (broker.replacedUnwatched ? replacedMs : noticedMs).add(cluster.nowMs - broker.diedMs);
+      broker.fencedSinceDeath = true;
     }
     if (silentMs >= TestCluster.SESSION_MS) {
       return;

@@ -74,6 +74,14 @@ class FencingSimulationTest {
     assertFencedInTime(life);
   }
 
+  @Test
+  void aProcessThatIsUnfencedByALateHeartbeatAndThenReplacedIsFencedWhenItsSessionExpires() {
+    FencingLife life = new FencingLife(170, EnumSet.of(Fault.CRASH));
+    life.live();
+    assertThat(life.replacedMs).hasSize(1);
+    assertFencedInTime(life);
+  }
+
   private static void assertFencedInTime(FencingLife life) {
     assertThat(life.noticedMs).as("worst: its last heartbeat was read after the refusal")
         .allMatch(ms -> ms < TestCluster.SESSION_MS / 2);
