@@ -38,9 +38,24 @@ class LogWarningsTest {
       BUCKET_FAILS | event=groups_not_loaded epoch=7 reason="leader epoch 7 of t-0 has ended"        | false
       PAUSES       | event=groups_not_loaded epoch=7 reason="unknown record type"                    | false
       UNREACHABLE  | event=dead_letter_not_written queue=jobs reason="The leader cannot be reached." | true
+      UNREACHABLE  | event=dead_letter_not_written queue=jobs reason="The leader's response was lost" | true
       UNREACHABLE  | event=dead_letter_not_written queue=jobs reason="The topic does not exist."     | false
       """)
   void anOutageExplainsOnlyTheFailuresOfALeaderChange(String fault, String message, boolean explained) {
+    assertThat(WarningCauses.explain(message, List.of(fault))).isEqualTo(explained);
+  }
+
+  @ParameterizedTest
+  @CsvSource(delimiter = '|', textBlock = """
+      DISK_FULL   | event=controller_failed thread=raft remedy=none         | true
+      FORCE_FAILS | event=controller_failed thread=raft-storage remedy=none | true
+      KILL_ACTIVE | event=controller_failed thread=raft remedy=none         | false
+      DISK_FULL   | event=controller_failed thread=controller remedy=none   | false
+      FAILOVER    | event=metadata_deferred directory=/data replicas=1      | true
+      STOP        | event=metadata_deferred directory=/data replicas=1      | true
+      CUT         | event=metadata_deferred directory=/data replicas=1      | false
+      """)
+  void onlyADiskFaultOrAStoppedProcessExplainsAStorageFailure(String fault, String message, boolean explained) {
     assertThat(WarningCauses.explain(message, List.of(fault))).isEqualTo(explained);
   }
 }

@@ -36,6 +36,8 @@ final class WarningCauses {
       new Rule("event=node_tls_failed .*handshake timed out", OUTAGES),
       new Rule("event=(kafka_connection_closed reason=disk_hung|metadata_deferred )",
           "HUNG_DISK|SLOW_DISK|SLOW_FLUSHES"),
+      // These faults can stop a process for over five seconds, also in the middle of a file operation.
+      new Rule("event=(kafka_connection_closed reason=disk_hung|metadata_deferred )", "STOP|FAILOVER"),
       new Rule("event=((coordinator|groups)_not_loaded|dead_letter_not_written|atomic_write_abort_failed) .*"
           + LEADER_CHANGE, OUTAGES + "|REASSIGN"),
       new Rule("event=atomic_write_abort_failed .*the peer is still starting", STARTS),
@@ -46,7 +48,8 @@ final class WarningCauses {
       new Rule("event=broker_lost", "DESTROY_BROKER"),
       new Rule("event=alarm kind=LOG_DIRECTORY_FULL|.*no disk space", "DISK_FULL"),
       new Rule("event=(alarm kind=LOG_DIRECTORY_OFFLINE|broker_failed) ", "FORCE_FAILS"),
-      new Rule("event=controller_failed thread=raft-storage ", "DISK_FULL|FORCE_FAILS"),
+      // The thread raft-storage writes the log, and the thread raft writes the term and the vote.
+      new Rule("event=controller_failed thread=raft(-storage)? ", "DISK_FULL|FORCE_FAILS"),
       new Rule(BUCKET_WORK + ".*s3://", BUCKET),
       new Rule(BUCKET_WORK + ".*The download of \\S+ failed: java\\.net\\.Socket(Timeout)?Exception", BUCKET),
       new Rule(BUCKET_WORK + ".*The download of \\S+ failed: java\\.io\\.EOFException: the response", BUCKET),
