@@ -29,7 +29,7 @@ final class FencingLife {
   /** The pause of a watch after its first hint. */
   private static final long HINT_PAUSE_MS = 100;
   /** A heartbeat in transit and in the queue, and a tick. */
-  private static final long SLACK_MS = 50;
+  static final long SLACK_MS = 50;
 
   /** What may happen to a broker, its connections, or what is said about it. */
   enum Fault {

@@ -11,6 +11,8 @@ import java.util.function.Consumer;
 import java.util.function.IntConsumer;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /**
  * Brokers under the watch, with the production judge of refusals and the production control, in simulated time. What is
@@ -66,17 +68,11 @@ class FencingSimulationTest {
     });
   }
 
-  @Test
-  void aProcessThatIsReplacedBeforeItWasWatchedIsFencedWhenItsSessionExpires() {
-    FencingLife life = new FencingLife(224_601_510, EnumSet.of(Fault.CRASH));
-    life.live();
-    assertThat(life.replacedMs).hasSize(1);
-    assertFencedInTime(life);
-  }
-
-  @Test
-  void aProcessThatIsUnfencedByALateHeartbeatAndThenReplacedIsFencedWhenItsSessionExpires() {
-    FencingLife life = new FencingLife(170, EnumSet.of(Fault.CRASH));
+  /** In seed 170, the watch is new because a late heartbeat has undone a fencing. */
+  @ParameterizedTest
+  @ValueSource(longs = {224_601_510, 170})
+  void aProcessThatIsReplacedBeforeItWasWatchedIsFencedWhenItsSessionExpires(long seed) {
+    FencingLife life = new FencingLife(seed, EnumSet.of(Fault.CRASH));
     life.live();
     assertThat(life.replacedMs).hasSize(1);
     assertFencedInTime(life);
@@ -86,7 +82,7 @@ class FencingSimulationTest {
     assertThat(life.noticedMs).as("worst: its last heartbeat was read after the refusal")
         .allMatch(ms -> ms < TestCluster.SESSION_MS / 2);
     assertThat(life.replacedMs).as("the session, a heartbeat in transit and a tick")
-        .allMatch(ms -> ms < TestCluster.SESSION_MS + 50);
+        .allMatch(ms -> ms < TestCluster.SESSION_MS + FencingLife.SLACK_MS);
   }
 
   @Tag("simulation")

@@ -34,10 +34,9 @@ final class WarningCauses {
       new Rule("event=kafka_connection_closed reason=metadata_failed", OUTAGES),
       new Rule("event=kafka_connection_closed reason=tls_handshake .*handshake took more than", OUTAGES),
       new Rule("event=node_tls_failed .*handshake timed out", OUTAGES),
+      // STOP and FAILOVER can stop a process for over five seconds, also in the middle of a file operation.
       new Rule("event=(kafka_connection_closed reason=disk_hung|metadata_deferred )",
-          "HUNG_DISK|SLOW_DISK|SLOW_FLUSHES"),
-      // These faults can stop a process for over five seconds, also in the middle of a file operation.
-      new Rule("event=(kafka_connection_closed reason=disk_hung|metadata_deferred )", "STOP|FAILOVER"),
+          "HUNG_DISK|SLOW_DISK|SLOW_FLUSHES|STOP|FAILOVER"),
       new Rule("event=((coordinator|groups)_not_loaded|dead_letter_not_written|atomic_write_abort_failed) .*"
           + LEADER_CHANGE, OUTAGES + "|REASSIGN"),
       new Rule("event=atomic_write_abort_failed .*the peer is still starting", STARTS),
