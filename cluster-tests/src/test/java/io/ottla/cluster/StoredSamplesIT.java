@@ -1,5 +1,6 @@
 package io.ottla.cluster;
 
+import static io.ottla.cluster.kit.JsonAssertions.assertIncludes;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
@@ -110,22 +111,6 @@ class StoredSamplesIT {
         .containsExactlyInAnyOrder("0", "1", "4");
     assertThat(target.ottla("queues", "redrive", "work")).contains("1 redriven");
     assertThat(target.receive("work").path("value").asText()).isEqualTo("2");
-  }
-
-  /** Compares two documents, and permits the fields that a later release has added. */
-  private static void assertIncludes(JsonNode actual, JsonNode expected, String path) {
-    assertThat(actual.getNodeType()).as(path).isEqualTo(expected.getNodeType());
-    if (expected.isObject()) {
-      expected.properties()
-          .forEach(field -> assertIncludes(actual.path(field.getKey()), field.getValue(), path + "." + field.getKey()));
-    } else if (expected.isArray()) {
-      assertThat(actual).as(path).hasSameSizeAs(expected);
-      for (int i = 0; i < expected.size(); i++) {
-        assertIncludes(actual.path(i), expected.path(i), path + "[" + i + "]");
-      }
-    } else {
-      assertThat(actual.asText()).as(path).isEqualTo(expected.asText());
-    }
   }
 
   private static ObjectNode cluster(Path backup) throws IOException {
