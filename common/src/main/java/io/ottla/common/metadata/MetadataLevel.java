@@ -24,11 +24,13 @@ public final class MetadataLevel {
   public static final int RELEASE_0_3 = 4;
   /** The metadata level for all settings, stored records and requests between nodes that version 0.4 adds. */
   public static final int RELEASE_0_4 = 5;
+  /** The metadata level for all settings, stored records and requests between nodes that version 0.5 adds. */
+  public static final int RELEASE_0_5 = 6;
   /** The supported range assumed for a node that reports none because its version predates metadata levels. */
   public static final FeatureRange BEFORE_LEVELS = new FeatureRange(FIRST, FIRST);
   /** The levels that this version supports. Tests set the system property to emulate an older version. */
   public static final FeatureRange SUPPORTED = new FeatureRange(FIRST,
-      Integer.getInteger("ottla.metadata.level.newest", RELEASE_0_4));
+      Integer.getInteger("ottla.metadata.level.newest", RELEASE_0_5));
   /** The supported feature ranges that a broker of this version reports when it registers. */
   public static final SortedMap<String, FeatureRange> FEATURES = Collections
       .unmodifiableSortedMap(new TreeMap<>(Map.of(FEATURE, SUPPORTED)));
