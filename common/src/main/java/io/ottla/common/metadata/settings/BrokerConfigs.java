@@ -29,6 +29,11 @@ public final class BrokerConfigs {
   private BrokerConfigs() {
   }
 
+  /** Returns the settings that clients can set, sorted by name. */
+  public static List<ConfigKey> all() {
+    return KEYS;
+  }
+
   /** Returns the settings that clients can set at this metadata level, sorted by name. */
   public static List<ConfigKey> supported(int level) {
     return KEYS.stream().filter(key -> key.level() <= level).toList();

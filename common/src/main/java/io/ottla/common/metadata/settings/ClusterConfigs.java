@@ -97,6 +97,11 @@ public final class ClusterConfigs {
   private ClusterConfigs() {
   }
 
+  /** Returns the definitions of the cluster-only settings. */
+  public static List<ConfigKey> all() {
+    return KEYS;
+  }
+
   /** Returns the definitions of the cluster-only settings that this metadata level supports. */
   public static List<ConfigKey> supported(int level) {
     return KEYS.stream().filter(key -> key.level() <= level).toList();
@@ -119,6 +124,11 @@ public final class ClusterConfigs {
   public static boolean changesOnlyByName(String name) {
     return DYNAMIC_FROM_LEVEL_5.contains(name) || name.equals(DELETE_TOPIC_ENABLE.name())
         || name.startsWith(LogLevels.PREFIX);
+  }
+
+  /** Returns the names of the dynamic settings, unless they {@link #changesOnlyByName}. */
+  public static Set<String> dynamicNames() {
+    return dynamicNames(MetadataLevel.RELEASE_0_5);
   }
 
   /** Returns the names of the dynamic settings at this metadata level, unless they {@link #changesOnlyByName}. */

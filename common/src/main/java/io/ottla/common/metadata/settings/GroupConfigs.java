@@ -35,6 +35,11 @@ public final class GroupConfigs {
   private GroupConfigs() {
   }
 
+  /** Returns all settings, sorted by name. */
+  public static List<ConfigKey> all() {
+    return KEYS;
+  }
+
   /** Returns the settings that a cluster with this metadata level supports, sorted by name. */
   public static List<ConfigKey> supported(int level) {
     return KEYS.stream().filter(key -> key.level() <= level).toList();
