@@ -32,7 +32,7 @@ class ShareQueuesApiTest {
   @BeforeEach
   void createTopics() {
     prepare(cluster);
-    cluster.change(List.of(new MetadataRecord.FeatureLevel(MetadataLevel.FEATURE, MetadataLevel.RELEASE_0_3)));
+    cluster.change(List.of(new MetadataRecord.FeatureLevel(MetadataLevel.FEATURE, MetadataLevel.RELEASE_0_4)));
   }
 
   private UUID id(String topic) {
@@ -169,10 +169,6 @@ class ShareQueuesApiTest {
         .singleElement().asString().contains("share.record.lock.duration.ms");
   }
 
-  private void raiseToLevel5() {
-    cluster.change(List.of(new MetadataRecord.FeatureLevel(MetadataLevel.FEATURE, MetadataLevel.RELEASE_0_4)));
-  }
-
   private static String warnings(String method, String path, String body) throws Exception {
     HttpResponse<String> response = send(method, path, body);
     assertThat(response.statusCode()).as(response.body()).isBetween(200, 299);
@@ -180,21 +176,15 @@ class ShareQueuesApiTest {
   }
 
   @Test
-  void theLevelAndTheClusterSettingDecideOnlyWhetherANewQueueHoldsRetention() {
-    join("old", "work");
-    raiseToLevel5();
-    join("new", "work");
-    assertThat(join("old", "work").holdsRetention()).isTrue();
+  void aJoinKeepsTheHoldOfAnExistingQueueAndGivesANewQueueNone() throws Exception {
+    json(send("PUT", "/queues/held?share_group=true", "{'topic':'work'}"));
 
-    cluster.change(
-        List.of(new MetadataRecord.ConfigRecord(ConfigResource.CLUSTER, "share.retention.hold.enable", "true")));
+    assertThat(join("held", "work").holdsRetention()).isTrue();
     assertThat(join("new", "work").holdsRetention()).isFalse();
-    assertThat(join("newest", "work").holdsRetention()).isTrue();
   }
 
   @Test
   void anyPutMakesAConsumersQueueHoldRetention() throws Exception {
-    raiseToLevel5();
     join("g", "work");
     assertThat(outcome(send("POST", "/queues/g/seek", "{'to':'earliest'}"))).isEqualTo("204");
     assertThat(outcome(send("POST", "/queues/g/pause", ""))).isEqualTo("204");
@@ -206,10 +196,8 @@ class ShareQueuesApiTest {
   }
 
   @Test
-  void aRestoreCreatesAQueueWithoutAHoldFromLevel5() throws Exception {
+  void aRestoreCreatesAQueueWithoutAHold() throws Exception {
     String body = "{'topic':'work','start':'restore','holds_retention':false}";
-    assertThat(warnings("PUT", "/queues/old?share_group=true", body)).contains("'holds_retention' is ignored");
-    raiseToLevel5();
     assertThat(warnings("PUT", "/queues/plain", body)).contains("'holds_retention' is ignored");
     assertThat(warnings("PUT", "/queues/g?share_group=true", body)).doesNotContain("holds_retention");
     assertThat(join("g", "work").holdsRetention()).isFalse();
@@ -217,7 +205,6 @@ class ShareQueuesApiTest {
 
   @Test
   void theWarningsOfLossesAssumeNoGracePeriodForAQueueWithoutAHold() throws Exception {
-    raiseToLevel5();
     join("g", "work");
     long timestamp = System.currentTimeMillis() - 3_600_000;
     String configs = "/v3/clusters/c1/topics/work/configs/";

@@ -4,14 +4,12 @@ import io.ottla.broker.admin.AuthorizedAdmin;
 import io.ottla.common.error.ErrorCode;
 import io.ottla.common.metadata.ConfigResource;
 import io.ottla.common.metadata.MetadataImage;
-import io.ottla.common.metadata.MetadataLevel;
 import io.ottla.common.metadata.PartitionState;
 import io.ottla.common.metadata.TopicImage;
 import io.ottla.common.metadata.queue.QueueDefinition;
 import io.ottla.common.metadata.queue.QueueKind;
 import io.ottla.common.metadata.queue.QueueOwner;
 import io.ottla.common.metadata.queue.QueueSettings;
-import io.ottla.common.metadata.settings.ClusterConfigs;
 import io.ottla.common.metadata.settings.GroupConfigs;
 import io.ottla.common.metadata.settings.ShareGroupConfigs;
 import io.ottla.common.security.AclOperation;
@@ -47,10 +45,9 @@ public final class ShareQueues {
       throw ErrorCode.INVALID_REQUEST.exception(problem);
     });
     cluster.requireOnGroup(AclOperation.READ, group);
-    if (cluster.image().queues().get(group, topicId) == null || cluster.image().level() < MetadataLevel.RELEASE_0_3) {
+    if (cluster.image().queues().get(group, topicId) == null) {
       cluster.requireLatest();
     }
-    cluster.requireLevel(MetadataLevel.RELEASE_0_3, "A share group");
     cluster.requireOnTopic(AclOperation.READ, cluster.topic(topicId).name());
     return admin.retryingConflicts(() -> {
       MetadataImage image = cluster.image();
@@ -72,9 +69,7 @@ public final class ShareQueues {
     }
     QueueOwner grantor =
         settings.deadLetterTopic() != null && isGranted(image, group, topic) ? configs.deadLetterOwner() : null;
-    boolean holds = image.level() < MetadataLevel.RELEASE_0_4
-        || Boolean.parseBoolean(image.clusterSetting(ClusterConfigs.SHARE_RETENTION_HOLD));
-    QueueDefinition queue = admin.create(group, topic, start, settings, null).forShareGroup().holdingRetention(holds)
+    QueueDefinition queue = admin.create(group, topic, start, settings, null).forShareGroup().holdingRetention(false)
         .ownedBy(grantor == null ? shared.owners().ownerFor(cluster.caller(), image) : grantor);
     return admin.store(AlterQueueRequest.Action.JOIN, new AuthorizedQueues.Found(queue, topic.name()));
   }

@@ -232,18 +232,6 @@ class AdminApisTest {
   }
 
   @Test
-  void fieldsThatAnOlderControllerIgnoresAreNotSentBelowMetadataLevel3() {
-    cluster = new AdminFixture(MetadataLevel.SECURITY, true);
-    for (ApiMessage request : List.of(Requests.deleteTopic(idOf("orders")), sample(ApiKeys.CREATE_PARTITIONS),
-        Requests.alterConfig(TOPIC, "orders", APPEND, "cleanup.policy", "compact"),
-        Requests.alterConfig(BROKER, "", SET, "auto.create.topics.enable", "true"))) {
-      assertThat(errors(request)).containsExactly(Errors.UNSUPPORTED_VERSION);
-    }
-    assertThat(cluster.requests).isEmpty();
-    assertThat(errors(Requests.replaceConfigs(BROKER, "", Map.of("num.partitions", "2")))).isEmpty();
-  }
-
-  @Test
   void newPartitionsGetTheRequestedReplicas() {
     for (List<List<Integer>> invalid : List.of(List.<List<Integer>>of(), List.of(List.of(1)), List.of(List.of(1, 1)),
         List.of(List.of(1, 9)), List.of(List.of(1, 2), List.of(2, 1)))) {
@@ -375,7 +363,7 @@ class AdminApisTest {
 
   @Test
   void aclsCannotBeManagedWithoutAnAuthorizer() {
-    cluster = new AdminFixture(MetadataLevel.KAFKA_PROTOCOL, false);
+    cluster = new AdminFixture(false);
     for (ApiKeys key : List.of(ApiKeys.DESCRIBE_ACLS, ApiKeys.CREATE_ACLS, ApiKeys.DELETE_ACLS)) {
       assertThat(errors(sample(key))).as(key.name).containsExactly(Errors.SECURITY_DISABLED);
     }

@@ -111,10 +111,10 @@ final class AdminFixture implements BrokerView, AdminGateway {
       new Throttle(() -> SecurityImage.EMPTY, () -> 0, new SimpleMeterRegistry()), new UserLimits(100, 100));
 
   AdminFixture() {
-    this(MetadataLevel.SUPPORTED.max(), true);
+    this(true);
   }
 
-  AdminFixture(int level, boolean acls) {
+  AdminFixture(boolean acls) {
     NodeConfig node = acls ? Settings.WITH_ACLS : Settings.WITHOUT_ACLS;
     ClientSecurity security = node.security();
     controllerAcls = new AclEnforcer(security, _ -> {});
@@ -129,7 +129,7 @@ final class AdminFixture implements BrokerView, AdminGateway {
         .flatMap(family -> family.apis().stream()).forEach(api -> apis.put(api.key(), api));
 
     control.activate(0);
-    append(new MetadataRecord.FeatureLevel(MetadataLevel.FEATURE, level));
+    append(new MetadataRecord.FeatureLevel(MetadataLevel.FEATURE, MetadataLevel.SUPPORTED.max()));
     for (int id = 1; id <= 4; id++) {
       append(new MetadataRecord.RegisterBroker(id, new UUID(0, id), List.of(new UUID(1, id)),
           List.of(new Endpoint(id == 3 ? Endpoint.CLIENT : "KAFKA", "broker-" + id, 9092)), null,

@@ -10,12 +10,10 @@ import static org.assertj.core.api.Assertions.tuple;
 
 import io.ottla.common.config.Setting;
 import io.ottla.common.metadata.ConfigResource;
-import io.ottla.common.metadata.MetadataLevel;
 import io.ottla.common.metadata.MetadataRecord.ConfigRecord;
 import io.ottla.common.metadata.TopicImage;
 import io.ottla.common.metadata.settings.BrokerConfigs;
 import io.ottla.common.metadata.settings.ClusterConfigs;
-import io.ottla.common.metadata.settings.ConfigKey;
 import io.ottla.common.metadata.settings.TopicConfigs;
 import io.ottla.common.security.Acl;
 import io.ottla.common.security.AclOperation;
@@ -196,24 +194,6 @@ class ConfigRoundTripTest {
 
     assertThat(cluster.image().configs(ConfigResource.topic("new"))).isEqualTo(settings);
     assertThat(values(TOPIC, "new")).containsAllEntriesOf(settings);
-  }
-
-  @Test
-  void belowLevel4ASettingWithoutEffectIsAcceptedButNeverReachesTheMetadataLog() {
-    cluster = new AdminFixture(MetadataLevel.KAFKA_PROTOCOL, true);
-    List<ConfigKey> newer = TopicConfigs.all().values().stream()
-        .filter(key -> key.level() > MetadataLevel.KAFKA_PROTOCOL && key.withoutEffect() != null).toList();
-    create("new", Map.of("compression.zstd.level", "9"));
-
-    assertThat(newer).isNotEmpty().allSatisfy(key -> {
-      assertThat(cluster.errors(Requests.alterConfig(TOPIC, "new", SET, key.name(), key.defaultValue()))).isEmpty();
-      assertThat(cluster.errors(Requests.alterConfig(BROKER, "", SET, key.clusterName(), key.defaultValue())))
-          .isEmpty();
-    });
-    assertThat(cluster.image().configs(ConfigResource.topic("new"))).isEmpty();
-    assertThat(cluster.image().configs(ConfigResource.CLUSTER)).isEmpty();
-    assertRoundTrip(TOPIC, "new");
-    assertRoundTrip(BROKER, "1");
   }
 
   @Test

@@ -11,7 +11,6 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.Assertions.tuple;
 
 import io.ottla.common.metadata.ConfigResource;
-import io.ottla.common.metadata.MetadataLevel;
 import io.ottla.common.metadata.MetadataRecord;
 import io.ottla.common.metadata.MetadataRecord.ConfigRecord;
 import io.ottla.common.metadata.ThrottleRate;
@@ -198,25 +197,5 @@ class GroupAndBrokerConfigsTest {
     }
     List.of("0", "*,0:1", "0:1,".repeat(10_000)).forEach(
         list -> assertThat(TopicConfigs.problem(THROTTLED_REPLICAS, list)).isPresent());
-  }
-
-  @Test
-  void belowLevel4ThrottlesCanBeDeletedButNotSet() {
-    cluster = new AdminFixture(MetadataLevel.KAFKA_PROTOCOL, true);
-
-    deleteThrottles();
-    assertThat(set(BROKER, "1", "follower.replication.throttled.rate", "5")).containsExactly(Errors.INVALID_CONFIG);
-    assertThat(set(TOPIC, "orders", THROTTLED_REPLICAS, "0:1")).containsExactly(Errors.INVALID_CONFIG);
-  }
-
-  @Test
-  void belowLevel4NoRequestReachesTheController() {
-    cluster = new AdminFixture(MetadataLevel.KAFKA_PROTOCOL, true);
-
-    assertThat(set(GROUP, "g", SESSION, "50000")).containsExactly(Errors.UNSUPPORTED_VERSION);
-    assertThat(describe(GROUP, "g")).isEmpty();
-    assertThat(set(BROKER, "1", RELOGIN, "58000")).isEmpty();
-    assertThat(describe(BROKER, "1")).isNotEmpty().noneMatch(one -> one.name().equals(RELOGIN));
-    assertThat(cluster.requests).isEmpty();
   }
 }

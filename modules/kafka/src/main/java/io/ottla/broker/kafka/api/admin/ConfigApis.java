@@ -11,7 +11,6 @@ import io.ottla.common.metadata.ConfigResource;
 import io.ottla.common.metadata.MetadataImage;
 import io.ottla.common.metadata.settings.BrokerConfigs;
 import io.ottla.common.metadata.settings.GroupConfigs;
-import io.ottla.common.metadata.settings.TopicConfigs;
 import io.ottla.common.wire.admin.AlterTopicConfigsRequest.Change;
 import io.ottla.common.wire.admin.AlterTopicConfigsRequest.ListOperation;
 import java.util.ArrayList;
@@ -173,15 +172,9 @@ public final class ConfigApis implements KafkaApi.Family {
   /** Omits the values that are accepted without being stored. */
   private List<Change> toStore(AuthorizedAdmin cluster, ConfigResource resource, List<Change> changes) {
     MetadataImage image = cluster.image();
-    int level = image.level();
-    changes.forEach(change -> KafkaConfigs.checkThrottle(image, resource, change));
-    BiPredicate<String, String> omitted = switch (resource.type()) {
-      case TOPIC -> (name, value) -> KafkaConfigs.isDropped(TopicConfigs.key(name), value, level);
-      case CLUSTER -> (name, value) -> KafkaConfigs.isDropped(TopicConfigs.keyOfDefault(name), value, level);
-      case BROKER -> isCurrentValue(cluster, resource, changes)
-          .or((name, value) -> KafkaConfigs.isDropped(BrokerConfigs.key(name), value, level));
-      case GROUP -> (_, _) -> false;
-    };
+    changes.forEach(change -> KafkaConfigs.checkThrottle(resource, change));
+    BiPredicate<String, String> omitted =
+        resource.type() == ConfigResource.Type.BROKER ? isCurrentValue(cluster, resource, changes) : (_, _) -> false;
     return changes.stream().filter(change -> change.value() == null || change.operation() != null
         || !omitted.test(change.name(), change.value()))
         .map(change -> isDefaultOutOfBounds(image, resource, change) ? new Change(change.name(), null) : change)
@@ -195,7 +188,7 @@ public final class ConfigApis implements KafkaApi.Family {
   private boolean isDefaultOutOfBounds(MetadataImage image, ConfigResource resource, Change change) {
     String value = change.value();
     return resource.type() == ConfigResource.Type.GROUP && value != null && change.operation() == null
-        && GroupConfigs.supported(image.level()).stream().anyMatch(key -> key.name().equals(change.name())
+        && GroupConfigs.all().stream().anyMatch(key -> key.name().equals(change.name())
             && key.canonical(value).isEmpty() && value.equals(reported.groupDefault(image, resource, key).value()));
   }
 

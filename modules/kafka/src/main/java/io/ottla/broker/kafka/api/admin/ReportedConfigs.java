@@ -74,9 +74,9 @@ public final class ReportedConfigs {
       case TOPIC -> stored.stream()
           .map(entry -> report(entry.name(), withOwnDefault(entry.synonyms()), false, TopicConfigs.key(entry.name())))
           .toList();
-      case CLUSTER -> stored.stream().map(entry -> clusterWide(image, entry.name(), entry.synonyms())).toList();
+      case CLUSTER -> stored.stream().map(entry -> clusterWide(entry.name(), entry.synonyms())).toList();
       case BROKER -> ofBroker(image, resource, stored);
-      case GROUP -> GroupConfigs.supported(image.level()).stream()
+      case GROUP -> GroupConfigs.all().stream()
           .map(key -> withDefault(key, stored, groupDefault(image, resource, key))).toList();
     };
   }
@@ -121,17 +121,15 @@ public final class ReportedConfigs {
     }
     // A cluster-wide value replaces the node's value, which only initializes a new cluster.
     stored.forEach(entry -> settings.put(entry.name(),
-        clusterWide(image, entry.name(), self ? withOwnDefault(entry.synonyms()) : entry.synonyms())));
+        clusterWide(entry.name(), self ? withOwnDefault(entry.synonyms()) : entry.synonyms())));
     // An unset throttle rate is not reported, because a client that sent it back would override the cluster's rate.
-    BrokerConfigs.supported(image.level()).stream()
+    BrokerConfigs.all().stream()
         .filter(key -> key.withoutEffect() != null || image.configs(broker).containsKey(key.name()))
         .forEach(key -> settings.put(key.name(),
             withDefault(key, stored, new Synonym(key.name(), key.defaultValue(), DEFAULT_CONFIG))));
     COARSE_TIMES.forEach(time -> derived.add(time.of(Objects.requireNonNull(settings.get(time.exactName())))));
     derived.add(derived("broker.id", id, STATIC_BROKER_CONFIG, ConfigType.INT, "The value of `node.id`."));
-    // Consoles read these two settings to decide which features to offer.
-    derived.add(derived("delete.topic.enable", "true", STATIC_BROKER_CONFIG, ConfigType.BOOLEAN,
-        "Topics can always be deleted below metadata level 5, subject to ACLs."));
+    // Consoles read this setting to decide which features to offer.
     derived.add(derived("inter.broker.protocol.version", "2.8", STATIC_BROKER_CONFIG, ConfigType.STRING,
         "The broker serves at least the request versions of this Kafka version."));
     derived.forEach(setting -> settings.putIfAbsent(setting.name(), setting));
@@ -152,8 +150,8 @@ public final class ReportedConfigs {
         .map(SettingValue::value).map(value -> new Synonym(name, value, STATIC_BROKER_CONFIG));
   }
 
-  private Reported clusterWide(MetadataImage image, String name, List<Synonym> synonyms) {
-    return report(name, synonyms, ClusterConfigs.isReadOnly(name, image.level()), ClusterConfigs.key(name));
+  private Reported clusterWide(String name, List<Synonym> synonyms) {
+    return report(name, synonyms, !ClusterConfigs.isDynamic(name), ClusterConfigs.key(name));
   }
 
   private Reported report(String name, List<Synonym> synonyms, boolean readOnly, Optional<ConfigKey> key) {

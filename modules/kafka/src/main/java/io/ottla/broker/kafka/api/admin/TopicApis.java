@@ -6,7 +6,6 @@ import io.ottla.broker.admin.TopicAdmin;
 import io.ottla.broker.kafka.api.KafkaApi;
 import io.ottla.broker.kafka.api.KafkaCall;
 import io.ottla.common.error.ErrorCode;
-import io.ottla.common.metadata.settings.TopicConfigs;
 import io.ottla.common.security.AclOperation;
 import io.ottla.common.wire.admin.CreateTopicRequest;
 import io.ottla.common.wire.admin.CreateTopicResponse;
@@ -71,7 +70,7 @@ public final class TopicApis implements KafkaApi.Family {
   }
 
   private CreatableTopicResult create(AuthorizedAdmin cluster, CreatableTopic topic, boolean validateOnly) {
-    Map<String, String> settings = settings(topic, cluster.image().level());
+    Map<String, String> settings = settings(topic);
     CreateTopicResponse created = new TopicAdmin(cluster).create(new CreateTopicRequest(topic.name(),
         orDefault(topic.numPartitions()), orDefault(topic.replicationFactor()), assignments(topic), settings,
         validateOnly, null, 0, true));
@@ -92,15 +91,13 @@ public final class TopicApis implements KafkaApi.Family {
     return count == -1 ? null : count;
   }
 
-  private static Map<String, String> settings(CreatableTopic topic, int level) {
+  private static Map<String, String> settings(CreatableTopic topic) {
     Map<String, String> settings = new TreeMap<>();
     for (CreatableTopicConfig setting : topic.configs()) {
       if (setting.value() == null) {
         throw ErrorCode.INVALID_CONFIG.exception("Topic configuration " + setting.name() + " has a null value.");
       }
-      if (!KafkaConfigs.isDropped(TopicConfigs.key(setting.name()), setting.value(), level)) {
-        settings.put(setting.name(), setting.value());
-      }
+      settings.put(setting.name(), setting.value());
     }
     return settings;
   }
