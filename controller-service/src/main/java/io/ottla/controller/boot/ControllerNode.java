@@ -25,6 +25,7 @@ import io.ottla.controller.formation.PeerIdentity;
 import io.ottla.controller.http.inbound.ControllerHost;
 import io.ottla.controller.http.inbound.ControllerRoutes;
 import io.ottla.controller.http.inbound.LeaderWarmUp;
+import io.ottla.controller.http.inbound.Migrator;
 import io.ottla.controller.http.inbound.UncleanElector;
 import io.ottla.controller.http.outbound.FormationHttpPeers;
 import io.ottla.controller.http.outbound.RaftHttpTransport;
@@ -210,10 +211,12 @@ public final class ControllerNode implements ControllerHost, AutoCloseable {
         new BrokerWatch(config.nodeId(), ControllerSettings.quietMs(config.broker()), watchers, created::brokerGone);
     InboundWatch inbound = new InboundWatch(config.nodeId(), settings.control());
     UncleanElector elector = new UncleanElector(this);
+    Migrator migrator = new Migrator(this);
     created.onStatus(status -> {
       leaders.follow(status);
       brokers.follow(status);
       elector.follow(created, status, clock.millis());
+      migrator.follow(created, status, clock.millis());
       if (status.quorum().leader() != null && status.image().term() == status.quorum().term()) {
         metadataListener.accept(status.image());
       }

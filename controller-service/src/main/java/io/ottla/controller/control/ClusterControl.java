@@ -49,6 +49,7 @@ import io.ottla.common.wire.admin.RemoteRequest;
 import io.ottla.common.wire.admin.TopicBatch;
 import io.ottla.common.wire.admin.UnregisterBrokerRequest;
 import io.ottla.common.wire.admin.UpdateFeaturesRequest;
+import io.ottla.common.wire.admin.UpdateFeaturesResponse.Node;
 import io.ottla.common.wire.broker.AllocateProducerIdsRequest;
 import io.ottla.common.wire.broker.AllocateProducerIdsResponse;
 import io.ottla.common.wire.broker.DiskReport;
@@ -279,6 +280,7 @@ public class ClusterControl {
     ActiveState active = requireActive();
     MetadataImage image = active.speculative;
     try {
+      Migration.admit(image, request);
       return (Decision<R>) switch (request) {
         case CreateTopicRequest create -> topics.create(image, active.lastRemovalIndex, create);
         case CreateOffsetsTopicRequest _ -> topics.createInternal(image, InternalTopic.OFFSETS);
@@ -343,10 +345,20 @@ public class ClusterControl {
     return Decision.accept(records, records.size(), image.index()).because(Cause.of(Cause.Kind.REPLICA_ELECTABLE));
   }
 
+  /**
+   * Decides the automatic {@link Migration}. The result is whether this decision migrates the cluster.
+   *
+   * @param voters the levels that each voter supports, including this controller
+   */
+  public Decision<Boolean> migrate(List<Node> voters) {
+    return Migration.decide(requireActive().speculative, voters);
+  }
+
   /** Decides the items of a {@link TopicBatch} as one entry. Each item sees the changes of the earlier ones. */
   public Decision<List<AdminResponse>> administerAll(List<AdminRequest<?>> requests) {
     ActiveState active = requireActive();
     try {
+      requests.forEach(request -> Migration.admit(active.speculative, request));
       return topics.decideAll(active.speculative, active.lastRemovalIndex, requests);
     } catch (OttlaException rejection) {
       return Decision.reject(rejection.code(), rejection.getMessage(), active.speculative.index());
@@ -356,6 +368,7 @@ public class ClusterControl {
   /** Accepts a request for a plan. The caller computes the response on another thread. */
   public Decision<BalanceQuery> balance(BalanceRequest request, long nowMs) {
     ActiveState active = requireActive();
+    Migration.admit(active.speculative, request);
     return active.periodicTasks.balancer().request(active.speculative, request, nowMs);
   }
 

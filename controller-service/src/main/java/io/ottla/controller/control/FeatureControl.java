@@ -9,9 +9,6 @@ import io.ottla.common.metadata.MetadataImage;
 import io.ottla.common.metadata.MetadataLevel;
 import io.ottla.common.metadata.MetadataRecord;
 import io.ottla.common.metadata.MetadataRecord.FeatureLevel;
-import io.ottla.common.metadata.settings.BalanceConfigs;
-import io.ottla.common.metadata.settings.ClusterConfigs;
-import io.ottla.common.metadata.settings.DegradationConfigs;
 import io.ottla.common.security.User;
 import io.ottla.common.wire.admin.UpdateFeaturesRequest;
 import io.ottla.common.wire.admin.UpdateFeaturesResponse;
@@ -32,19 +29,21 @@ final class FeatureControl {
   }
 
   /** Returns the highest metadata level that this controller and all registered brokers support. */
-  static int newest(MetadataImage image) {
+  private static int newest(MetadataImage image) {
     return image.brokers().values().stream().mapToInt(broker -> levels(broker.features()).max())
         .reduce(MetadataLevel.SUPPORTED.max(), Math::min);
   }
 
+  /** Returns whether the cluster is new. The first entry of every version has stored the cluster settings. */
+  static boolean needsBootstrap(MetadataImage image) {
+    return image.level() == MetadataLevel.FIRST && image.configs(ConfigResource.CLUSTER).isEmpty();
+  }
+
   /** Returns a new cluster's first records: the highest supported metadata level and the administrator, if any. */
-  static List<MetadataRecord> bootstrapRecords(MetadataImage image, @Nullable User administrator) {
-    int newest = newest(image);
+  static List<MetadataRecord> bootstrapRecords(@Nullable User administrator) {
     List<MetadataRecord> records = new ArrayList<>();
-    if (newest > MetadataLevel.FIRST) {
-      records.add(new FeatureLevel(MetadataLevel.FEATURE, newest));
-    }
-    if (newest >= MetadataLevel.SECURITY && administrator != null) {
+    records.add(new FeatureLevel(MetadataLevel.FEATURE, MetadataLevel.SUPPORTED.max()));
+    if (administrator != null) {
       records.addAll(SecurityControl.administrator(administrator));
     }
     return records;
@@ -69,31 +68,12 @@ final class FeatureControl {
             new UpdateFeaturesResponse(wanted, newest, nodes, image.index() + 1), image.index());
   }
 
-  /** Returns the records that raise the level, and that keep the former behavior where a new default differs. */
-  static List<MetadataRecord> upgradeRecords(MetadataImage image, int wanted) {
-    int level = image.level();
-    List<MetadataRecord> records = new ArrayList<>();
-    records.add(new FeatureLevel(MetadataLevel.FEATURE, wanted));
-    // The operators of an existing cluster may rely on the time at which records are deleted, and on the placement.
-    if (level < MetadataLevel.RELEASE_0_3 && wanted >= MetadataLevel.RELEASE_0_3) {
-      records.add(clusterSetting(ClusterConfigs.QUEUE_GRACE_MS, "0"));
-      records.add(clusterSetting(BalanceConfigs.MODE.name(), BalanceConfigs.OFF));
-    }
-    if (level < MetadataLevel.RELEASE_0_4 && wanted >= MetadataLevel.RELEASE_0_4) {
-      records.add(clusterSetting(ClusterConfigs.SHARE_RETENTION_HOLD.name(), "true"));
-      records.add(clusterSetting(ClusterConfigs.COUNT_MAP_ENTRIES.name(), "true"));
-      records.add(clusterSetting(DegradationConfigs.ENABLE.name(), "false"));
-      records.add(clusterSetting(ClusterConfigs.UNNAMED_RETRY_ORDER.name(), "true"));
-      long highestId = image.registry().nextId() - 1;
-      if (highestId > 0) {
-        records.add(clusterSetting(ClusterConfigs.FIRST_MESSAGE_MAX_ID.name(), Long.toString(highestId)));
-      }
+  private static List<MetadataRecord> upgradeRecords(MetadataImage image, int wanted) {
+    List<MetadataRecord> records = new ArrayList<>(Migration.records(image));
+    if (wanted >= MetadataLevel.RELEASE_0_5) {
+      records.add(new FeatureLevel(MetadataLevel.FEATURE, wanted));
     }
     return records;
-  }
-
-  private static MetadataRecord clusterSetting(String name, String value) {
-    return new MetadataRecord.ConfigRecord(ConfigResource.CLUSTER, name, value);
   }
 
   private static void check(int level, int wanted, List<Node> nodes) {
@@ -111,8 +91,7 @@ final class FeatureControl {
         throw unsupportedLevel("The " + node.role() + " " + node.id() + " supports " + MetadataLevel.FEATURE + " "
             + levels
             + ", not " + wanted
-            + ". Restart it with the newer version (again, if it was upgraded before the controllers), or remove it "
-            + "from the cluster.");
+            + ". Restart it with the newer version, or remove it from the cluster.");
       }
     }
   }

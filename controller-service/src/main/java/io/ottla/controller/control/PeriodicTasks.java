@@ -5,13 +5,10 @@ import io.ottla.common.metadata.ConfigResource;
 import io.ottla.common.metadata.Degradation;
 import io.ottla.common.metadata.MetadataDelta;
 import io.ottla.common.metadata.MetadataImage;
-import io.ottla.common.metadata.MetadataLevel;
 import io.ottla.common.metadata.MetadataRecord;
 import io.ottla.common.metadata.MetadataRecord.ConfigRecord;
-import io.ottla.common.metadata.MetadataRecord.FeatureLevel;
 import io.ottla.common.metadata.MetadataRecord.ScramSeed;
 import io.ottla.common.metadata.QuorumRecovery;
-import io.ottla.common.metadata.settings.ClusterConfigs;
 import io.ottla.common.metadata.settings.TopicConfigs;
 import io.ottla.common.random.RandomSource;
 import io.ottla.controller.control.Cause.Kind;
@@ -73,9 +70,17 @@ final class PeriodicTasks {
     if (nowMs < pausedUntilMs) {
       return Optional.empty();
     }
-    return missingConfigs(image).or(() -> fencing(image, nowMs)).or(() -> elections(image))
-        .or(() -> unlessEmpty(recovery.elections(image), Kind.QUORUM_RECOVERY))
+    if (Migration.isPending(image)) {
+      return failovers(image, nowMs);
+    }
+    return missingConfigs(image).or(() -> failovers(image, nowMs))
         .or(() -> QuorumRecovery.inProgress(image) ? Optional.empty() : moves(image, nowMs));
+  }
+
+  /** Returns the next change that keeps the partitions available. */
+  private Optional<PeriodicChange> failovers(MetadataImage image, long nowMs) {
+    return fencing(image, nowMs).or(() -> elections(image))
+        .or(() -> unlessEmpty(recovery.elections(image), Kind.QUORUM_RECOVERY));
   }
 
   /** Returns the next change that moves replicas or leaders. A quorum recovery pauses all these tasks. */
@@ -120,27 +125,24 @@ final class PeriodicTasks {
   }
 
   /**
-   * Returns the records that write the cluster settings that are missing or invalid. A cluster without any settings is
-   * new, so the records then also set its metadata level and initial administrator. From level 3, they include
-   * the cluster's random secret if it is missing, so that no sign-in to the console has to write it.
+   * Returns the records that write the cluster settings that are missing or invalid. In a new cluster, the records
+   * also set the metadata level and the initial administrator. They include the cluster's random secret if it is
+   * missing, so that no sign-in to the console has to write it.
    */
   private Optional<PeriodicChange> missingConfigs(MetadataImage image) {
     if (image.index() == configsCompleteAt) {
       return Optional.empty();
     }
     List<MetadataRecord> records = new ArrayList<>();
+    if (FeatureControl.needsBootstrap(image)) {
+      records.addAll(FeatureControl.bootstrapRecords(settings.administrator()));
+    }
     settings.clusterConfigs().forEach((key, value) -> {
-      if (ClusterConfigs.isSupported(key, image.level())
-          && image.clusterConfig(key).filter(stored -> isUsable(key, stored) || !isUsable(key, value)).isEmpty()) {
+      if (image.clusterConfig(key).filter(stored -> isUsable(key, stored) || !isUsable(key, value)).isEmpty()) {
         records.add(new ConfigRecord(ConfigResource.CLUSTER, key, value));
       }
     });
-    if (!records.isEmpty() && image.configs(ConfigResource.CLUSTER).isEmpty() && image.level() == MetadataLevel.FIRST) {
-      records.addAll(0, FeatureControl.bootstrapRecords(image, settings.administrator()));
-    }
-    int level = records.stream().filter(FeatureLevel.class::isInstance).mapToInt(one -> ((FeatureLevel) one).level())
-        .findAny().orElse(image.level());
-    if (level >= MetadataLevel.KAFKA_PROTOCOL && image.security().scram().seed().isEmpty()) {
+    if (image.security().scram().seed().isEmpty()) {
       records.add(new ScramSeed(ScramControl.newSeed(random)));
     }
     if (records.isEmpty()) {

@@ -6,7 +6,6 @@ import io.ottla.common.metadata.CopyVersion;
 import io.ottla.common.metadata.LeaderRecoveryState;
 import io.ottla.common.metadata.MetadataDelta;
 import io.ottla.common.metadata.MetadataImage;
-import io.ottla.common.metadata.MetadataLevel;
 import io.ottla.common.metadata.MetadataRecord;
 import io.ottla.common.metadata.PartitionState;
 import io.ottla.common.metadata.QuorumRecovery;
@@ -56,10 +55,7 @@ public final class RecoveredImage {
 
   /** Returns the records of the entry at {@code index} that converts the copy into the recovered image. */
   static List<MetadataRecord> records(MetadataImage copy, long epoch, long index) {
-    List<MetadataRecord> records = new ArrayList<>();
-    if (copy.level() < MetadataLevel.RELEASE_0_3) {
-      records.addAll(FeatureControl.upgradeRecords(copy, MetadataLevel.RELEASE_0_3));
-    }
+    List<MetadataRecord> records = new ArrayList<>(Migration.records(copy));
     records.addAll(QuorumRecovery.recordsOfStart(epoch));
     copy.forEachPartition((topic, number, state) -> records
         .add(new MetadataRecord.PartitionRecord(topic.id(), number, awaitingReports(state, state.leaderEpoch()))));

@@ -13,6 +13,7 @@ import io.ottla.common.wire.admin.BalanceRequest;
 import io.ottla.common.wire.admin.BalanceResponse;
 import io.ottla.common.wire.admin.ElectLeadersRequest;
 import io.ottla.common.wire.admin.ElectLeadersResponse;
+import io.ottla.common.wire.admin.UpdateFeaturesResponse.Node;
 import io.ottla.common.wire.broker.AllocateProducerIdsRequest;
 import io.ottla.common.wire.broker.AllocateProducerIdsResponse;
 import io.ottla.common.wire.broker.DiskReport;
@@ -345,6 +346,11 @@ public final class Controller implements AutoCloseable {
   /** See {@link ClusterControl#electAutomatically}. */
   public CompletableFuture<Integer> electAutomatically(LogSurvey survey, boolean force) {
     return submit((control, _) -> control.electAutomatically(survey, force));
+  }
+
+  /** See {@link ClusterControl#migrate}. */
+  public CompletableFuture<Boolean> migrate(List<Node> voters) {
+    return submit((control, _) -> control.migrate(voters));
   }
 
   private CompletableFuture<BalanceResponse> balance(BalanceRequest request, Consumer<MetadataImage> check) {

@@ -54,7 +54,7 @@ class RecoveryToolTest {
   private static List<List<MetadataRecord>> history(int topics) {
     UUID directory = new UUID(3, 3);
     List<List<MetadataRecord>> entries = new ArrayList<>();
-    entries.add(List.of(new MetadataRecord.FeatureLevel(MetadataLevel.FEATURE, MetadataLevel.KAFKA_PROTOCOL),
+    entries.add(List.of(new MetadataRecord.FeatureLevel(MetadataLevel.FEATURE, 3),
         new MetadataRecord.RegisterBroker(101, new UUID(2, 2), List.of(directory),
             List.of(new Endpoint(Endpoint.INTERNAL, "broker", 1)), null, MetadataLevel.FEATURES),
         MetadataRecord.BrokerChange.unfence(101, 1)));
@@ -131,7 +131,7 @@ class RecoveryToolTest {
     assertThat(copy.controllerId()).isEqualTo(nodeId);
     assertThat(copy.corruption()).isNull();
     assertThat(copy.recoveryEpoch()).isEqualTo(NOW_SECONDS);
-    assertThat(copy.image().level()).isEqualTo(MetadataLevel.RELEASE_0_3);
+    assertThat(copy.image().level()).isEqualTo(MetadataLevel.RELEASE_0_4);
     assertThat(copy.image().topics()).hasSize(topics).allMatch(topic -> topic.partitions().getFirst().awaitsReports());
     try (ControllerDirectory disk = open(directory, nodeId)) {
       assertThat(disk.snapshots().newest().orElseThrow().voters().voters()).extracting(Voter::key)
@@ -163,7 +163,7 @@ class RecoveryToolTest {
   @Test
   void planChangesNothing() throws IOException {
     Outcome outcome = runUnchanged(0, "recover", "--from", controller("c", 1, 1));
-    assertThat(outcome.out()).contains("Make controller 1 the only voter", "from 3 to 4", "Nothing was changed");
+    assertThat(outcome.out()).contains("Make controller 1 the only voter", "from 3 to 5", "Nothing was changed");
     assertThat(outcome.err()).contains("revoked", "--finish");
     runUnchanged(0, "recover", "--from", broker("c", 1), "--to", root.resolve("new"), "--node-id", 2);
   }

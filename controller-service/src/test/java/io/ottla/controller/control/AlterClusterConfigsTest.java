@@ -4,9 +4,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.ottla.common.error.ErrorCode;
 import io.ottla.common.metadata.ConfigResource;
-import io.ottla.common.metadata.MetadataDelta;
-import io.ottla.common.metadata.MetadataImage;
-import io.ottla.common.metadata.MetadataLevel;
 import io.ottla.common.metadata.MetadataRecord;
 import io.ottla.common.metadata.settings.LogLevels;
 import io.ottla.common.wire.admin.AlterClusterConfigsRequest;
@@ -73,30 +70,6 @@ class AlterClusterConfigsTest {
   }
 
   @Test
-  void automaticTopicCreationIsNotStoredBeforeEveryNodeSupportsIt() {
-    ClusterControl control = new ClusterControl(
-        ControlSettings.of("c", new TreeMap<>(Map.of("auto.create.topics.enable", "true")), 3_000),
-        new SeededSource(1));
-    MetadataImage upgraded = MetadataDelta.apply(MetadataImage.EMPTY, 1, 1,
-        List.of(new MetadataRecord.FeatureLevel(MetadataLevel.FEATURE, MetadataLevel.SECURITY)));
-    control.load(upgraded);
-    control.activate(0);
-    assertThat(control.nextPeriodicTask(0)).isEmpty();
-    assertThat(control
-        .administer(new AlterClusterConfigsRequest(List.of(new Change("auto.create.topics.enable", "true")), false))
-        .error())
-        .contains(ErrorCode.UNSUPPORTED_LEVEL);
-
-    control.appended(2, 1,
-        List.of(new MetadataRecord.FeatureLevel(MetadataLevel.FEATURE, MetadataLevel.KAFKA_PROTOCOL),
-            new MetadataRecord.ScramSeed("seed")),
-        0);
-    assertThat(control.nextPeriodicTask(0).map(PeriodicChange::records))
-        .contains(
-            List.of(new MetadataRecord.ConfigRecord(ConfigResource.CLUSTER, "auto.create.topics.enable", "true")));
-  }
-
-  @Test
   void aChangedOrResetMinimumClearsTheEligibleLeadersInTheSameEntry() {
     List.of(1, 2, 3).forEach(cluster::join);
     UUID topic = cluster.topic("t", List.of(List.of(1, 2, 3)));
@@ -114,13 +87,10 @@ class AlterClusterConfigsTest {
   }
 
   @Test
-  void theTimeoutsOfGroupsChangeOnlyFromLevel5() {
+  void theTimeoutsOfGroupsAreStoredInCanonicalForm() {
     Change change = new Change("consumer.instance.timeout.ms", "6e5");
     alter(change);
     assertThat(stored()).containsEntry(change.name(), "600000");
-    cluster.startFrom(MetadataDelta.apply(MetadataImage.EMPTY, 1, 1,
-        List.of(new MetadataRecord.FeatureLevel(MetadataLevel.FEATURE, MetadataLevel.RELEASE_0_3))));
-    assertThat(alter(change).result()).asString().contains("INVALID_CONFIG", "features upgrade");
   }
 
   @Test

@@ -98,17 +98,14 @@ class ConsoleSessionControlTest {
     assertThatThrownBy(() -> signOut("alice", 1)).hasMessageContaining("metadata.level 4");
   }
 
-  @ParameterizedTest
-  @CsvSource({"2, 0", "3, 64", "4, 64"})
-  void anUpgradedClusterGetsARandomSecretThatBackupsOmit(int level, int length) {
-    raise(level);
+  @Test
+  void aClusterGetsARandomSecretThatBackupsOmit() {
     ClusterControl control = new ClusterControl(
         ControlSettings.of(TestCluster.CLUSTER, new TreeMap<>(Map.of("durability", "sync")), TestCluster.SESSION_MS),
         new SeededSource(1));
-    control.load(image);
     control.activate(0);
     control.appended(image.index() + 1, 1, control.nextPeriodicTask(0).orElseThrow().records(), 0);
-    assertThat(control.speculative().security().scram().seed()).hasSize(length);
+    assertThat(control.speculative().security().scram().seed()).hasSize(64);
     assertThat(control.nextPeriodicTask(1)).isEmpty();
     assertThat(AlterSecurityRequest.recreating(control.speculative().security()))
         .isEqualTo(AlterSecurityRequest.ofUsers(List.of()));

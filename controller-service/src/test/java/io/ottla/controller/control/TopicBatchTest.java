@@ -30,7 +30,7 @@ class TopicBatchTest {
   @BeforeEach
   void registerBrokers() {
     control.activate(0);
-    append(List.of(new MetadataRecord.FeatureLevel(MetadataLevel.FEATURE, MetadataLevel.RELEASE_0_3)));
+    append(List.of(new MetadataRecord.FeatureLevel(MetadataLevel.FEATURE, MetadataLevel.RELEASE_0_4)));
     for (int id = 1; id <= 3; id++) {
       append(List.of(new MetadataRecord.RegisterBroker(id, new UUID(0, id), List.of(new UUID(1, id)),
           List.of(new Endpoint(Endpoint.CLIENT, "broker-" + id, 8080)), null, MetadataLevel.FEATURES)));

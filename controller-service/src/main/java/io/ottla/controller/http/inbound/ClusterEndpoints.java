@@ -11,7 +11,6 @@ import io.ottla.common.memory.HeldMemory;
 import io.ottla.common.memory.MemoryBudget;
 import io.ottla.common.memory.MemoryUse;
 import io.ottla.common.metadata.MetadataImage;
-import io.ottla.common.metadata.MetadataLevel;
 import io.ottla.common.metadata.MetadataRecord;
 import io.ottla.common.security.Caller;
 import io.ottla.common.security.access.AclEnforcer;
@@ -35,7 +34,6 @@ import io.ottla.common.wire.broker.RegisterBrokerResponse;
 import io.ottla.common.wire.broker.ReportLogsRequest;
 import io.ottla.common.wire.replica.BrokerIdentity;
 import io.ottla.controller.control.HeartbeatCommand;
-import io.ottla.controller.formation.PeerIdentity;
 import io.ottla.controller.raft.Voter;
 import io.ottla.controller.runtime.Controller;
 import io.ottla.controller.runtime.ControllerStatus;
@@ -146,7 +144,7 @@ final class ClusterEndpoints {
     }
   }
 
-  /** Queries every controller for the metadata levels that it supports, which the metadata log does not record. */
+  /** Returns the metadata levels that each voter and observer supports. */
   private List<Node> controllers(Controller controller) {
     ControllerStatus status = controller.status();
     if (status == null || !status.active()) {
@@ -154,11 +152,7 @@ final class ClusterEndpoints {
     }
     List<Voter> all = new ArrayList<>(status.quorum().voters().voters());
     all.addAll(status.quorum().observers());
-    return all.stream().map(one -> new Node(one.key().nodeId(), "controller",
-        one.key().equals(status.quorum().self())
-            ? MetadataLevel.SUPPORTED
-            : host.identity(one).map(PeerIdentity::levels).orElse(null)))
-        .toList();
+    return Migrator.levels(host, status, all);
   }
 
   private Object register(RegisterBrokerRequest request, CertifiedNode caller, Controller controller)
