@@ -41,9 +41,8 @@ x-cluster: &cluster
   OTTLA_CONTROLLER_QUORUM_CHECK_QUORUM_WINDOW_MS: "3000"
   OTTLA_CONTROLLER_QUORUM_ELECTION_TIMEOUT_MAX_MS: "4000"
   OTTLA_BROKER_SESSION_TIMEOUT_MS: "9000"
-  # Protects the published loopback ports from DNS rebinding. An older image ignores the setting in this form, so the
-  # nodes still start after a rollback.
-  SPRING_APPLICATION_JSON: '{"http.allowed.hosts":"localhost"}'
+  # Protects the published loopback ports from DNS rebinding.
+  OTTLA_HTTP_ALLOWED_HOSTS: localhost
 
 x-controller: &controller
   <<: *node
@@ -59,12 +58,11 @@ x-broker: &broker
   deploy: {resources: {limits: {memory: 1g, cpus: "2"}}}
 
 # A Kafka client connects to the addresses that the brokers advertise for the listener that it contacted first, so
-# containers (KAFKA) and the host (KAFKA_HOST) each need their own listener. An image without the Kafka protocol ignores
-# the EXTRA_ variables, so the brokers still start after a rollback.
+# containers (KAFKA) and the host (KAFKA_HOST) each need their own listener.
 x-broker-settings: &broker-settings
   <<: *cluster
   OTTLA_PROCESS_ROLES: broker
-  EXTRA_LISTENERS: KAFKA://0.0.0.0:9092,KAFKA_HOST://0.0.0.0:19092
+  OTTLA_LISTENERS: CLIENT://0.0.0.0:8082,INTERNAL://0.0.0.0:9090,KAFKA://0.0.0.0:9092,KAFKA_HOST://0.0.0.0:19092
 
 services:
   controller-1:
@@ -89,7 +87,7 @@ services:
     environment:
       <<: *broker-settings
       OTTLA_NODE_ID: "101"
-      EXTRA_ADVERTISED_LISTENERS: KAFKA://broker-1:9092,KAFKA_HOST://127.0.0.1:${OTTLA_KAFKA_PORT_1:-9092}
+      OTTLA_ADVERTISED_LISTENERS: KAFKA://broker-1:9092,KAFKA_HOST://127.0.0.1:${OTTLA_KAFKA_PORT_1:-9092}
     ports: ["127.0.0.1:${OTTLA_PORT_1:-8081}:8082", "127.0.0.1:${OTTLA_KAFKA_PORT_1:-9092}:19092"]
     volumes: ["broker-1:/var/lib/ottla"]
   broker-2:
@@ -98,7 +96,7 @@ services:
     environment:
       <<: *broker-settings
       OTTLA_NODE_ID: "102"
-      EXTRA_ADVERTISED_LISTENERS: KAFKA://broker-2:9092,KAFKA_HOST://127.0.0.1:${OTTLA_KAFKA_PORT_2:-9093}
+      OTTLA_ADVERTISED_LISTENERS: KAFKA://broker-2:9092,KAFKA_HOST://127.0.0.1:${OTTLA_KAFKA_PORT_2:-9093}
     ports: ["127.0.0.1:${OTTLA_PORT_2:-8082}:8082", "127.0.0.1:${OTTLA_KAFKA_PORT_2:-9093}:19092"]
     volumes: ["broker-2:/var/lib/ottla"]
   broker-3:
@@ -107,7 +105,7 @@ services:
     environment:
       <<: *broker-settings
       OTTLA_NODE_ID: "103"
-      EXTRA_ADVERTISED_LISTENERS: KAFKA://broker-3:9092,KAFKA_HOST://127.0.0.1:${OTTLA_KAFKA_PORT_3:-9094}
+      OTTLA_ADVERTISED_LISTENERS: KAFKA://broker-3:9092,KAFKA_HOST://127.0.0.1:${OTTLA_KAFKA_PORT_3:-9094}
     ports: ["127.0.0.1:${OTTLA_PORT_3:-8083}:8082", "127.0.0.1:${OTTLA_KAFKA_PORT_3:-9094}:19092"]
     volumes: ["broker-3:/var/lib/ottla"]
 

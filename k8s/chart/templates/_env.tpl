@@ -90,8 +90,8 @@ that --set overrides the key `num.partitions` of a values file.
 - name: KAFKA_EXTERNAL_HOST
   valueFrom: {fieldRef: {fieldPath: status.hostIP}}
 {{- end }}
-# KAFKA_HOST is for `kubectl port-forward`: broker 101 listens on port 19101 of its pod's loopback interface. An image
-# without the Kafka protocol ignores the two EXTRA_ variables, so the brokers still start after a rollback.
+# KAFKA_HOST is for `kubectl port-forward`: broker 101 listens on port 19101 of its pod's loopback interface. The EXTRA_
+# variables add to OTTLA_LISTENERS and OTTLA_ADVERTISED_LISTENERS, so TLS and the user's settings can change those.
 - {name: EXTRA_LISTENERS, value: "KAFKA://0.0.0.0:9092,KAFKA_HOST://127.0.0.1:19$(OTTLA_NODE_ID){{ if $external }},KAFKA_EXTERNAL://0.0.0.0:9094{{ end }}"}
 - {name: EXTRA_ADVERTISED_LISTENERS, value: "KAFKA://$(POD_NAME).broker-internal.$(POD_NAMESPACE).svc:9092{{ with $external }},KAFKA_EXTERNAL://{{ include "ottla.externalAddress" . }}{{ end }}"}
 {{- end }}

@@ -3,8 +3,8 @@
 - op: add
   path: /spec/template/spec/containers/0/env/-
   value: {name: POD_NAMESPACE, valueFrom: {fieldRef: {fieldPath: metadata.namespace}}}
-# KAFKA_HOST is for `kubectl port-forward`: broker 101 listens on port 19101 of its pod's loopback interface. An image
-# without the Kafka protocol ignores the two EXTRA_ variables, so the brokers still start after a rollback.
+# KAFKA_HOST is for `kubectl port-forward`: broker 101 listens on port 19101 of its pod's loopback interface. The EXTRA_
+# variables add to OTTLA_LISTENERS and OTTLA_ADVERTISED_LISTENERS, so TLS and the user's settings can change those.
 - op: add
   path: /spec/template/spec/containers/0/env/-
   value: {name: EXTRA_LISTENERS, value: "KAFKA://0.0.0.0:9092,KAFKA_HOST://127.0.0.1:19$(OTTLA_NODE_ID)"}

@@ -94,8 +94,9 @@ class ComposeFileTest {
     for (int i = 1; i <= 3; i++) {
       JsonNode broker = compose().path("services").path("broker-" + i);
       String published = "127.0.0.1:${OTTLA_KAFKA_PORT_" + i + ":-" + (9091 + i) + "}";
-      assertThat(variable(broker, "EXTRA_LISTENERS")).isEqualTo("KAFKA://0.0.0.0:9092,KAFKA_HOST://0.0.0.0:19092");
-      assertThat(variable(broker, "EXTRA_ADVERTISED_LISTENERS"))
+      assertThat(variable(broker, "OTTLA_LISTENERS"))
+          .isEqualTo("CLIENT://0.0.0.0:8082,INTERNAL://0.0.0.0:9090,KAFKA://0.0.0.0:9092,KAFKA_HOST://0.0.0.0:19092");
+      assertThat(variable(broker, "OTTLA_ADVERTISED_LISTENERS"))
           .isEqualTo("KAFKA://" + broker.path("hostname").asText() + ":9092,KAFKA_HOST://" + published);
       assertThat(broker.path("ports")).extracting(JsonNode::asText).contains(published + ":19092");
     }
@@ -130,10 +131,8 @@ class ComposeFileTest {
     StringBuilder voters = new StringBuilder();
     for (JsonNode service : services()) {
       assertThat(service.path("environment").fieldNames()).toIterable()
-          .filteredOn(name -> !List.of("SPRING_APPLICATION_JSON", "EXTRA_LISTENERS", "EXTRA_ADVERTISED_LISTENERS")
-              .contains(name))
           .isSubsetOf(KubernetesManifestTest.knownVariables());
-      assertThat(variable(service, "SPRING_APPLICATION_JSON")).isEqualTo("{\"http.allowed.hosts\":\"localhost\"}");
+      assertThat(variable(service, "OTTLA_HTTP_ALLOWED_HOSTS")).isEqualTo("localhost");
       if (isController(service)) {
         voters.append(voters.isEmpty() ? "" : ",").append(variable(service, "OTTLA_NODE_ID")).append('@')
             .append(service.path("hostname").asText()).append(":9090");

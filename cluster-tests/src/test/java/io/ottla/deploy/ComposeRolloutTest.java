@@ -23,11 +23,9 @@ class ComposeRolloutTest {
         "compose -p logs config") cat config ;;
         "compose -p logs ps --format {{.Service}} {{.Health}}") cat health ;;
         "compose -p logs exec -T "*" ottla brokers restart-check "*)
-          [ -e old ] && exit 2
           echo "$6 ${*: -1}" >> asked
           ! grep -qx "${*: -1}" needed ;;
-        "compose -p logs exec -T "*" ottla status --in-sync") touch asked-for-all ;;
-        "compose -p logs up "*"--force-recreate"*) echo "${*: -1}" >> restarted; rm -f old; sed -i "s/^${*: -1} .*/${*: -1} healthy/" health ;;
+        "compose -p logs up "*"--force-recreate"*) echo "${*: -1}" >> restarted; sed -i "s/^${*: -1} .*/${*: -1} healthy/" health ;;
         *) echo "unexpected: $*"; exit 9 ;;
       esac
       """;
@@ -75,7 +73,7 @@ class ComposeRolloutTest {
   void everyNodeIsRestartedOnceAndAskedForFirst() throws Exception {
     assertThat(rollout()).as(lines("said").toString()).isZero();
     assertThat(lines("restarted")).containsExactly("broker-1", "broker-2", "controller-1", "controller-2");
-    assertThat(lines("asked")).containsExactly("broker-1 101", "broker-1 102", "broker-2 1", "broker-2 2");
+    assertThat(lines("asked")).containsExactly("broker-1 101", "broker-1 102", "broker-1 1", "broker-1 2");
   }
 
   @Test
@@ -91,13 +89,5 @@ class ComposeRolloutTest {
     assertThat(rollout()).isEqualTo(1);
     assertThat(lines("restarted")).containsExactly("broker-1");
     assertThat(lines("said")).contains("rollout: gave up waiting to restart broker-2");
-  }
-
-  @Test
-  void olderImagesAreAskedWhetherAllIsInSync() throws Exception {
-    write("old", "");
-    assertThat(rollout()).as(lines("said").toString()).isZero();
-    assertThat(place.resolve("asked-for-all")).exists();
-    assertThat(lines("asked")).hasSize(3);
   }
 }

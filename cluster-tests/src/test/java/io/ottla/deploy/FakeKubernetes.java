@@ -25,7 +25,6 @@ final class FakeKubernetes implements AutoCloseable {
   private final Map<String, Pod> pods = new TreeMap<>();
   private final List<String> restarted = new ArrayList<>();
   private final List<String> faults = new ArrayList<>();
-  private final List<String> knownToImages = new ArrayList<>(List.of("restart-check", "status"));
   private String lagging = "";
   private String strategy = "OnDelete";
   private boolean listingFails;
@@ -49,11 +48,6 @@ final class FakeKubernetes implements AutoCloseable {
 
   synchronized void neverReady(String pod, String revision) {
     pods.put(pod, new Pod(revision, Integer.MAX_VALUE / 2));
-  }
-
-  /** Images that do not know this command of {@code ottla} yet. */
-  synchronized void imagesWithout(String command) {
-    knownToImages.remove(command);
   }
 
   /** A pod that is ready and whose replicas never catch up. */
@@ -154,9 +148,9 @@ final class FakeKubernetes implements AutoCloseable {
             List.of(Map.of("type", "Ready", "status", pod.readyAt() <= now ? "True" : "False"))));
   }
 
-  /** What the command line says in a pod: 200 for yes, 409 for no, 501 when the image does not know the question. */
+  /** What the command line says in a pod: 200 for yes, 409 for no. */
   private int ottla(String command, String node) {
-    return !knownToImages.contains(command) ? 501 : inSyncBut(command.equals("status") ? "" : "-" + node) ? 200 : 409;
+    return inSyncBut(command.equals("status") ? "" : "-" + node) ? 200 : 409;
   }
 
   private boolean inSyncBut(String node) {

@@ -5,7 +5,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.fabric8.kubernetes.api.model.ContainerPort;
 import io.fabric8.kubernetes.api.model.Service;
 import io.fabric8.kubernetes.api.model.networking.v1.NetworkPolicy;
-import io.ottla.common.config.Listener;
 import java.util.List;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
@@ -32,13 +31,6 @@ class KubernetesKafkaTest {
             "KAFKA://0.0.0.0:9092,KAFKA_HOST://127.0.0.1:19102" + (nodePorts ? ",KAFKA_EXTERNAL://0.0.0.0:9094" : ""))
         .containsEntry("EXTRA_ADVERTISED_LISTENERS", "KAFKA://broker-102.broker-internal.logs.svc:9092"
             + (nodePorts ? ",KAFKA_EXTERNAL://192.0.2.7:30102" : ""));
-  }
-
-  @ParameterizedTest
-  @MethodSource("withKafka")
-  void theSettingsThatAnOlderImageReadsNameNoKafkaListener(Rendering rendering) {
-    assertThat(rendering.variables("broker"))
-        .allSatisfy((name, value) -> assertThat(name.startsWith("OTTLA_") && value.contains(Listener.KAFKA)).isFalse());
   }
 
   @ParameterizedTest

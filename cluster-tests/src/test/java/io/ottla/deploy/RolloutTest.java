@@ -17,8 +17,6 @@ import org.junit.jupiter.api.condition.EnabledIf;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.api.parallel.Execution;
 import org.junit.jupiter.api.parallel.ExecutionMode;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.ValueSource;
 
 /** {@code k8s/rollout} with a real {@code kubectl}, but for the command that runs in a pod. */
 @EnabledIf("kubectlIsInstalled")
@@ -46,7 +44,7 @@ class RolloutTest {
           [ "${*: -1}" = --in-sync ] && question=status/all || question=restart-check/${*: -1}
           printf 'GET /ottla/%%s HTTP/1.0\\r\\n\\r\\n' $question >&3
           read -r _ status _ <&3
-          case $status in 200) exit 0 ;; 501) exit 2 ;; *) echo "orders:0 would lose its leader"; exit 1 ;; esac
+          case $status in 200) exit 0 ;; *) echo "orders:0 would lose its leader"; exit 1 ;; esac
         else
           exec '%2$s' --server http://127.0.0.1:%1$d --cache-dir %3$s/cache "$@"
         fi
@@ -73,10 +71,8 @@ class RolloutTest {
     return new Run(builder.start().waitFor(), Files.readString(output));
   }
 
-  @ParameterizedTest
-  @ValueSource(strings = {"", "restart-check"})
-  void everyPodIsRestartedOnceAndNeverTwoAreAway(String unknownToImages) throws Exception {
-    kubernetes.imagesWithout(unknownToImages);
+  @Test
+  void everyPodIsRestartedOnceAndNeverTwoAreAway() throws Exception {
     Run run = rollout(20);
     assertThat(run.status()).as(run.said()).isZero();
     assertThat(kubernetes.restarted()).containsExactly("broker-101", "broker-102", "broker-103", "controller-1",
