@@ -35,7 +35,7 @@ class RecordWiring {
   @Bean
   SchemaValidator schemaValidator(MeterRegistry registry, BrokerView view, HeapLedger heap) {
     return new SchemaValidator(new SchemaMetrics(registry, topic -> view.image().topic(topic).isPresent()),
-        heap.account(HeapShare.SCHEMAS), () -> view.image().level());
+        heap.account(HeapShare.SCHEMAS));
   }
 
   @Bean

@@ -42,7 +42,7 @@ class BalanceApiTest {
   @BeforeEach
   void reset() {
     server.reset();
-    server.cluster.change(List.of(new MetadataRecord.FeatureLevel(MetadataLevel.FEATURE, MetadataLevel.RELEASE_0_3),
+    server.cluster.change(List.of(new MetadataRecord.FeatureLevel(MetadataLevel.FEATURE, MetadataLevel.RELEASE_0_4),
         ClosedServer.allow("bob", AclOperation.DESCRIBE, ResourceType.CLUSTER, Acl.CLUSTER_NAME)));
   }
 
@@ -87,13 +87,5 @@ class BalanceApiTest {
       assertThat(audit.of("changed")).isEmpty();
     }
     assertThat(json(server.get("admin", BALANCE), 200).at("/obstacles/0/reason").asText()).isEqualTo("TOO_MANY_FENCED");
-  }
-
-  @Test
-  void noRequestReachesControllersThatMayBeOlder() throws Exception {
-    server.reset();
-    assertThat(json(server.get("admin", BALANCE), 409).path("message").asText()).contains("ottla features upgrade");
-    json(post("admin"), 409);
-    assertThat(server.cluster.changes).isEmpty();
   }
 }

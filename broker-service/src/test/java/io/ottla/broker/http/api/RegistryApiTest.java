@@ -16,7 +16,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
 class RegistryApiTest {
-  static final FeatureLevel LEVEL = new FeatureLevel(MetadataLevel.FEATURE, MetadataLevel.RELEASE_0_3);
+  static final FeatureLevel LEVEL = new FeatureLevel(MetadataLevel.FEATURE, MetadataLevel.RELEASE_0_4);
   private static final ObjectMapper JSON = new ObjectMapper();
   private static final String VERSIONS = "/subjects/s/versions";
   private static final String FIRST = order("");
@@ -219,15 +219,6 @@ class RegistryApiTest {
     assertThat(get("/schemas/guids/" + new UUID(1, 2))).contains("note");
     assertThat(post(VERSIONS, body(" " + old))).contains("'id':40");
     assertThat(post(VERSIONS, body(FIRST))).contains("'version':8,'id':41");
-  }
-
-  @Test
-  void belowTheLevelAChangeNamesIt() throws Exception {
-    ApiServer.freshCluster();
-
-    assertThat(send("POST", VERSIONS, body(FIRST)).body()).contains("42205", "metadata level 4");
-    assertThat(get("/subjects")).isEqualTo("[]");
-    assertThat(cluster.changes).isEmpty();
   }
 
   @Test

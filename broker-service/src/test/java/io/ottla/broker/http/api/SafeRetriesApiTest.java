@@ -8,8 +8,6 @@ import io.ottla.broker.runtime.SingleBroker;
 import io.ottla.broker.schema.TestSchemas;
 import io.ottla.common.config.Dialect;
 import io.ottla.common.error.ErrorCode;
-import io.ottla.common.metadata.MetadataImage;
-import io.ottla.common.metadata.MetadataLevel;
 import io.ottla.common.metadata.MetadataRecord;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
@@ -116,9 +114,7 @@ class SafeRetriesApiTest {
   }
 
   @Test
-  void aKeyedResponseStatesTheWindowFromLevelFour() throws Exception {
-    assertThat(header(post(PARTITION, ONE, KEY), WINDOW)).isEqualTo("0");
-    broker.change(List.of(new MetadataRecord.FeatureLevel(MetadataLevel.FEATURE, MetadataLevel.RELEASE_0_3)));
+  void aKeyedResponseStatesTheWindow() throws Exception {
     assertThat(header(post(PARTITION, ONE, KEY), WINDOW)).isEqualTo("86400000");
     assertThat(header(post(PARTITION, TWO, KEY), WINDOW)).isEqualTo("86400000");
     broker.set("idempotency.window.ms", "3600000");
@@ -366,15 +362,6 @@ class SafeRetriesApiTest {
     assertError(post(V3, "{}".repeat(ApiServer.MAX_RECORDS + 1), KEY), 413, 413);
     assertThat(cluster.produced).isEmpty();
     assertThat(post(PARTITION, ONE, KEY + "x".repeat(254)).statusCode()).isEqualTo(200);
-  }
-
-  @Test
-  void belowMetadataLevelThreeEveryRouteReturns409() throws Exception {
-    cluster.producer = broker.gateway(MetadataImage.EMPTY);
-    assertError(post(TOPIC, ONE, KEY), 409, 40901);
-    assertError(post(V3, "{}", KEY), 409, 40901);
-    assertError(post(PARTITION + "/records", "1", "Expected-Offset: 0"), 409, 40901);
-    assertError(session(0, 0, ONE), 409, 40901);
   }
 
   @Test

@@ -23,7 +23,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 class SchemaApiTest {
   private static final String PATH = "/topics/orders/schema";
-  private static final FeatureLevel LEVEL = new FeatureLevel(MetadataLevel.FEATURE, MetadataLevel.KAFKA_PROTOCOL);
+  private static final FeatureLevel LEVEL = new FeatureLevel(MetadataLevel.FEATURE, MetadataLevel.RELEASE_0_4);
 
   private final FakeCluster cluster = ApiServer.freshCluster();
 
@@ -85,29 +85,11 @@ class SchemaApiTest {
   }
 
   @Test
-  void aSchemaThatEarlierBrokersCannotCompileRequiresLevelFour() throws Exception {
-    String schema = "{\"pattern\":\"^(?!a)\"}";
-    assertThat(summary(put(schema))).startsWith("409 {\"error_code\":40901").contains("lookahead", "level 4");
-    assertThat(cluster.changes).isEmpty();
-    cluster.change(List.of(new FeatureLevel(MetadataLevel.FEATURE, MetadataLevel.RELEASE_0_3)));
-    assertThat(put(schema).statusCode()).isEqualTo(201);
-  }
-
-  @Test
   void thePartsOfASchemaThatHaveNoEffectAreNamedInWarnings() throws Exception {
     assertThat(put("{\"amount\":5}").headers().allValues("Warning")).singleElement().asString()
         .contains("accepts every JSON value");
     String nullable = "{\"type\":\"string\",\"nullable\":true}";
-    assertThat(put(nullable).headers().allValues("Warning")).singleElement().asString().contains("nullable", "level 4");
-    cluster.change(List.of(new FeatureLevel(MetadataLevel.FEATURE, MetadataLevel.RELEASE_0_3)));
     assertThat(put(nullable).headers().allValues("Warning")).isEmpty();
-  }
-
-  @Test
-  void belowLevelThreeTheErrorNamesTheUpgrade() throws Exception {
-    cluster.reset();
-    assertThat(List.of(summary(put("{}")), summary(delete())))
-        .allSatisfy(one -> assertThat(one).startsWith("409 {\"error_code\":40901").contains("features upgrade"));
   }
 
   @ParameterizedTest

@@ -187,18 +187,6 @@ class SchemaEvolutionApiTest {
   }
 
   @Test
-  void belowLevel5TheDefaultMessageIsTheFirstOfTheLatestVersion() throws Exception {
-    cluster.reset();
-    cluster.change(List.of(new MetadataRecord.FeatureLevel(MetadataLevel.FEATURE, MetadataLevel.RELEASE_0_3)));
-    cluster.producer = broker.gateway(cluster);
-    set("value.schema.validation", "full");
-    protobuf(ORDER);
-    protobuf(CUSTOMER + ORDER);
-    post(200, BODY, JSON, "{'id':'7'}");
-    assertThat(values()).containsExactly("000000000200120137");
-  }
-
-  @Test
   void aRemovedMessageIsEncodedWithAVersionThatHasIt() throws Exception {
     protobuf(ORDER + CUSTOMER);
     protobuf(ORDER);

@@ -144,22 +144,18 @@ class SecurityApiTest {
   }
 
   @Test
-  void scramCredentialsNeedLevelThreeAndKnownMechanisms() throws Exception {
+  void scramCredentialsNeedKnownMechanisms() throws Exception {
     String user = "{\"user_name\":\"bob\",\"password\":\"a phrase of words\",\"scram_mechanisms\":[%s]}";
-    assertThat(json(ApiServer.post(C + "users", J, user.formatted("\"SCRAM-SHA-256\"")), 409).path("message").asText())
-        .contains("ottla features upgrade");
     json(ApiServer.post(C + "users", J, user.formatted("\"SCRAM-SHA-1\"")), 400);
     json(ApiServer.post(C + "users", J, user.formatted("null")), 400);
     assertThat(cluster.untouched()).isTrue();
-    json(ApiServer.post(C + "api-keys", J, "{\"user_name\":\"alice\"}"), 201);
-    assertThat(onlyChange().newScramCredentials()).isEmpty();
   }
 
   @Test
   void aNewPasswordReplacesScramCredentialsAndANewApiKeyGetsThem() throws Exception {
     ScramCredential old = ScramCredential.of(new ScramCredential.Id("alice", null, ScramMechanism.SCRAM_SHA_512),
         new byte[16], 5_000, new byte[64]);
-    cluster.change(List.of(new MetadataRecord.FeatureLevel(MetadataLevel.FEATURE, MetadataLevel.KAFKA_PROTOCOL),
+    cluster.change(List.of(new MetadataRecord.FeatureLevel(MetadataLevel.FEATURE, MetadataLevel.RELEASE_0_4),
         new MetadataRecord.ScramCredentialRecord(old)));
     assertThat(ApiServer.get(C + "users/alice").body()).contains("\"scram_mechanisms\":[\"SCRAM-SHA-512\"]")
         .doesNotContain(old.salt(), old.storedKey(), old.serverKey());

@@ -60,7 +60,7 @@ class StorageApiTest {
   void reset() {
     server.reset();
     syncs.clear();
-    server.cluster.change(List.of(new MetadataRecord.FeatureLevel(MetadataLevel.FEATURE, MetadataLevel.RELEASE_0_3),
+    server.cluster.change(List.of(new MetadataRecord.FeatureLevel(MetadataLevel.FEATURE, MetadataLevel.RELEASE_0_4),
         ClosedServer.allow("bob", AclOperation.DESCRIBE, ResourceType.CLUSTER, Acl.CLUSTER_NAME),
         new MetadataRecord.TopicRecord(COLD, "cold"), partition(0, 1), partition(1, 2),
         new RemoteRecord.Topic(COLD, RemoteTopic.Kind.TIERED, 1, 1, List.of(new RemoteOrigin("lost", COLD))),
@@ -156,22 +156,22 @@ class StorageApiTest {
   }
 
   @Test
-  void aSyncUploadsOnEveryLeaderBeforeItsCheckpoint() throws Exception {
+  void aSyncUploadsOnEveryLeaderBetweenTwoCheckpoints() throws Exception {
     post("admin", "/sync?timeout_ms=0", 400);
     post("admin", "/sync", 204);
-    assertThat(steps()).containsExactly("upload 1", "upload 2", "checkpoint");
+    assertThat(steps()).containsExactly("checkpoint", "upload 1", "upload 2", "checkpoint");
   }
 
   @Test
   void aSyncRepeatsTheUploadsIfALeaderChangesMeanwhile() throws Exception {
     onSync(_ -> {
-      if (syncs.size() == 1) {
+      if (syncs.size() == 2) {
         elect(3);
       }
       return List.of();
     });
     post("admin", "/sync", 204);
-    assertThat(steps()).containsExactly("upload 1", "upload 2", "upload 2", "upload 3", "checkpoint");
+    assertThat(steps()).containsExactly("checkpoint", "upload 1", "upload 2", "upload 2", "upload 3", "checkpoint");
   }
 
   @Test
@@ -185,21 +185,6 @@ class StorageApiTest {
     });
     assertThat(post("admin", "/sync", 503).path("message").asText()).contains("cold-0 has no leader",
         "Broker 2: The bucket hangs.", "has not confirmed the checkpoint");
-  }
-
-  @Test
-  void noRequestReachesNodesThatMayBeOlder() throws Exception {
-    server.reset();
-    json(server.get("admin", STORAGE), 409);
-    post("admin", "/sync", 409);
-    assertThat(syncs).isEmpty();
-  }
-
-  @Test
-  void fromLevel5ASyncAlsoStoresThePositionsBeforeItsUploads() throws Exception {
-    server.cluster.change(List.of(new MetadataRecord.FeatureLevel(MetadataLevel.FEATURE, MetadataLevel.RELEASE_0_4)));
-    post("admin", "/sync", 204);
-    assertThat(steps()).containsExactly("checkpoint", "upload 1", "upload 2", "checkpoint");
   }
 
   @Test

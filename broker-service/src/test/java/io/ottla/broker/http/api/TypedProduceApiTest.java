@@ -59,7 +59,7 @@ class TypedProduceApiTest {
   @BeforeEach
   void start() throws Exception {
     List<MetadataRecord> level =
-        List.of(new MetadataRecord.FeatureLevel(MetadataLevel.FEATURE, MetadataLevel.RELEASE_0_3));
+        List.of(new MetadataRecord.FeatureLevel(MetadataLevel.FEATURE, MetadataLevel.RELEASE_0_4));
     broker = new SingleBroker(root);
     broker.change(level);
     broker.recreate(PARTITIONS);
@@ -138,17 +138,6 @@ class TypedProduceApiTest {
     assertThat(read(200, post(V3, JSON, "{'value':{'data':{'id':7}}}")).at("/value/type").asText()).isEqualTo("JSON");
     assertThat(broker.values()).containsOnly(json("{'id':7}"));
     assertThat(read(400, post(BODY + "?value_message=M", JSON, "{'id':7}")).toString()).contains("value_message");
-  }
-
-  @Test
-  void belowLevelFourTheErrorNamesTheLevel() throws Exception {
-    cluster = ApiServer.freshCluster();
-    cluster.producer = broker.gateway(cluster);
-    assertThat(List.of(post(BODY + "?value_schema_id=1", JSON, "1"), post(BODY + "?value_schema_id=latest", JSON, "1"),
-        post(V2, AVRO, "{'value_schema':" + quoted(STRING) + ",'records':[{'value':'a'}]}"),
-        post(V3, JSON, "{'value':{'schema_id':1,'data':1}}")))
-        .allSatisfy(response -> assertThat(response.body()).contains("requires metadata level 4"));
-    assertThat(values()).isEmpty();
   }
 
   @Test
@@ -358,7 +347,7 @@ class TypedProduceApiTest {
   @Test
   void aSchemaOfAnotherSubjectNeedsItsPermission() throws Exception {
     try (ClosedServer closed = new ClosedServer(Map.of())) {
-      closed.cluster.change(List.of(new MetadataRecord.FeatureLevel(MetadataLevel.FEATURE, MetadataLevel.RELEASE_0_3),
+      closed.cluster.change(List.of(new MetadataRecord.FeatureLevel(MetadataLevel.FEATURE, MetadataLevel.RELEASE_0_4),
           ClosedServer.allow("alice", AclOperation.WRITE, ResourceType.TOPIC, "orders")));
       closed.cluster.change(TestSubjects.register(closed.cluster.image(), "secret", SchemaType.AVRO, "\"int\""));
       closed.cluster.producer = broker.gateway(closed.cluster);

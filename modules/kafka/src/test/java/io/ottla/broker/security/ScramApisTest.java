@@ -60,13 +60,13 @@ import org.junit.jupiter.api.Test;
 /** The Kafka APIs for SCRAM credentials, with ACLs enabled and a controller that records the requests. */
 class ScramApisTest {
   private static final short VERSION = 0;
-  private static final MetadataImage LEVEL_2 = MetadataDelta.apply(MetadataImage.EMPTY, 1, 1, List.of(
+  private static final MetadataImage USERS = MetadataDelta.apply(MetadataImage.EMPTY, 1, 1, List.of(
       new MetadataRecord.RegisterBroker(1, new UUID(0, 1), List.of(new UUID(1, 1)), List.of(), null,
           MetadataLevel.FEATURES),
-      new FeatureLevel(MetadataLevel.FEATURE, 2), new UserRecord(new User("alice", "v", true)),
+      new FeatureLevel(MetadataLevel.FEATURE, MetadataLevel.RELEASE_0_4), new UserRecord(new User("alice", "v", true)),
       new UserRecord(new User("bob", "v", true))));
 
-  private MetadataImage image = MetadataDelta.apply(LEVEL_2, 2, 1, List.of(new FeatureLevel(MetadataLevel.FEATURE, 3),
+  private MetadataImage image = MetadataDelta.apply(USERS, 2, 1, List.of(
       new ScramCredentialRecord(ScramCredential.of(new ScramCredential.Id("alice", null, ScramMechanism.SCRAM_SHA_512),
           new byte[1], 8192, new byte[64]))));
   private String caller = "admin";
@@ -190,12 +190,9 @@ class ScramApisTest {
   }
 
   @Test
-  void nothingIsSentForTooManyUsersOrBelowLevelThree() {
+  void nothingIsSentForTooManyUsers() {
     assertThat(alter(List.of(), IntStream.rangeClosed(0, ScramAdmin.MAX_USERS).mapToObj(at -> upsert("u" + at, 1))
         .toArray(ScramCredentialUpsertion[]::new)).values()).containsOnly(Errors.INVALID_REQUEST);
-    image = LEVEL_2;
-    assertThat(alter(List.of(), upsert("bob", 1))).containsEntry("bob", Errors.UNSUPPORTED_VERSION);
-    assertThat(describe().errorCode()).isZero();
     assertThat(accepted).isEmpty();
   }
 }

@@ -1,7 +1,6 @@
 package io.ottla.broker.admin;
 
 import io.ottla.common.error.ErrorCode;
-import io.ottla.common.metadata.MetadataLevel;
 import io.ottla.common.security.AclOperation;
 import io.ottla.common.wire.admin.BalanceRequest;
 import io.ottla.common.wire.admin.BalanceResponse;
@@ -21,13 +20,13 @@ public final class BalanceAdmin {
   public record Plan(BalanceResponse response, List<BalanceResponse.Move> visibleMoves) {}
 
   public Plan plan() {
-    require(AclOperation.DESCRIBE);
+    cluster.requireOnCluster(AclOperation.DESCRIBE);
     return filtered(cluster.query(new BalanceRequest(false)));
   }
 
   /** Makes the controller execute plans until one is empty. A repeated request has no further effect. */
   public Plan execute() {
-    require(AclOperation.ALTER);
+    cluster.requireOnCluster(AclOperation.ALTER);
     return filtered(cluster.administer(new BalanceRequest(true), BalanceAdmin::requireStarted));
   }
 
@@ -37,11 +36,6 @@ public final class BalanceAdmin {
         throw ErrorCode.BALANCE_PAUSED.exception(obstacle.message());
       }
     }
-  }
-
-  private void require(AclOperation operation) {
-    cluster.requireOnCluster(operation);
-    cluster.requireLevel(MetadataLevel.RELEASE_0_3, "Balancing");
   }
 
   private Plan filtered(BalanceResponse response) {

@@ -4,7 +4,6 @@ import io.ottla.common.config.NodeConfig;
 import io.ottla.common.error.ErrorCode;
 import io.ottla.common.error.OttlaException;
 import io.ottla.common.metadata.MetadataImage;
-import io.ottla.common.metadata.MetadataLevel;
 import io.ottla.common.metadata.TopicImage;
 import io.ottla.common.metadata.settings.ClusterConfigs;
 import io.ottla.common.metadata.settings.ConfigKey;
@@ -54,7 +53,7 @@ public final class ConfigAdmin {
         .filter(topic -> selected.test(topic.name()) && cluster.allows(AclOperation.DESCRIBE_CONFIGS, topic.name()))
         .toList();
     MetadataImage image = cluster.image();
-    List<String> names = TopicConfigs.supported(image.level()).stream().map(ConfigKey::name).toList();
+    List<String> names = List.copyOf(TopicConfigs.all().keySet());
     return new AbstractList<>() {
       @Override
       public Map.Entry<String, ConfigEntry> get(int index) {
@@ -147,13 +146,6 @@ public final class ConfigAdmin {
     List<ConfigEntry> known = ConfigEntry.ofCluster(cluster.image());
     changes.stream().map(Change::name).filter(name -> !ClusterConfigs.isDynamic(name))
         .forEach(name -> find(known, name));
-    applyToCluster(changes, validateOnly);
-  }
-
-  void applyToCluster(List<Change> changes, boolean validateOnly) {
-    if (changes.stream().anyMatch(change -> change.name().equals(ClusterConfigs.AUTO_CREATE_TOPICS))) {
-      cluster.requireLevel(MetadataLevel.KAFKA_PROTOCOL, ClusterConfigs.AUTO_CREATE_TOPICS);
-    }
     cluster.administer(new AlterClusterConfigsRequest(changes, validateOnly));
   }
 

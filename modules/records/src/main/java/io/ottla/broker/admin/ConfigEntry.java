@@ -3,7 +3,6 @@ package io.ottla.broker.admin;
 import io.ottla.common.metadata.BrokerRegistration;
 import io.ottla.common.metadata.ConfigResource;
 import io.ottla.common.metadata.MetadataImage;
-import io.ottla.common.metadata.MetadataLevel;
 import io.ottla.common.metadata.TopicImage;
 import io.ottla.common.metadata.queue.QueueKind;
 import io.ottla.common.metadata.settings.ClusterConfigs;
@@ -70,7 +69,7 @@ public record ConfigEntry(String name, String value, Source source, boolean isDe
   }
 
   static List<Synonym> ofNewTopic(MetadataImage image, Map<String, String> own) {
-    return TopicConfigs.supported(image.level()).stream().map(key -> {
+    return TopicConfigs.all().values().stream().map(key -> {
       String value = own.get(key.name());
       // A cluster default that is not inherited is copied to the new topics that are not compacted.
       Synonym inherited =
@@ -82,7 +81,7 @@ public record ConfigEntry(String name, String value, Source source, boolean isDe
   }
 
   public static List<ConfigEntry> ofCluster(MetadataImage image) {
-    return entries(clusterWide(image), name -> ClusterConfigs.isReadOnly(name, image.level()));
+    return entries(clusterWide(image), name -> !ClusterConfigs.isDynamic(name));
   }
 
   static List<ConfigEntry> ofBroker(MetadataImage image, BrokerRegistration broker) {
@@ -107,7 +106,7 @@ public record ConfigEntry(String name, String value, Source source, boolean isDe
     Map<String, String> stored = image.configs(group);
     Map<String, String> values = new TreeMap<>(stored);
     Optional.ofNullable(image.queues().get(group.name()))
-        .filter(queue -> queue.kind() == QueueKind.QUEUE && image.level() >= MetadataLevel.RELEASE_0_3)
+        .filter(queue -> queue.kind() == QueueKind.QUEUE)
         .map(ShareGroupConfigs::valuesOf).ifPresent(actual -> ShareGroupConfigs.OF_QUEUES.forEach(key -> {
           String value = Objects.requireNonNull(actual.get(key.name()));
           if (!value.equals(ShareGroupConfigs.of(stored).value(key))) {
@@ -132,8 +131,8 @@ public record ConfigEntry(String name, String value, Source source, boolean isDe
 
   private static SortedMap<String, List<Synonym>> clusterWide(MetadataImage image) {
     SortedMap<String, List<Synonym>> configs = new TreeMap<>();
-    Stream.concat(TopicConfigs.supported(image.level()).stream().filter(TopicConfigs::hasClusterDefault),
-        ClusterConfigs.supported(image.level()).stream())
+    Stream.concat(TopicConfigs.all().values().stream().filter(TopicConfigs::hasClusterDefault),
+        ClusterConfigs.all().stream())
         .forEach(key -> configs.put(key.clusterName(), clusterWide(image, key.clusterName())));
     Stream.concat(Stream.of(ClusterConfigs.AUTO_CREATE_TOPICS), image.configs(ConfigResource.CLUSTER).keySet().stream())
         .forEach(name -> configs.put(name, clusterWide(image, name)));

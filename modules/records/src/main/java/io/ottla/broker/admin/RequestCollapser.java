@@ -2,7 +2,6 @@ package io.ottla.broker.admin;
 
 import io.ottla.common.error.OttlaException;
 import io.ottla.common.metadata.MetadataImage;
-import io.ottla.common.metadata.MetadataLevel;
 import io.ottla.common.metadata.settings.ClusterConfigs;
 import io.ottla.common.wire.admin.AdminRequest;
 import io.ottla.common.wire.admin.AdminResponse;
@@ -67,7 +66,7 @@ final class RequestCollapser {
 
   /** One rejected item fails its whole batch, so the items that will probably be rejected stay out. */
   private static boolean collapses(AdminRequest<?> request, MetadataImage image) {
-    return image.level() >= MetadataLevel.RELEASE_0_3 && switch (request) {
+    return switch (request) {
       case CreateTopicRequest create -> image.topic(create.name()).isEmpty();
       case DeleteTopicRequest delete -> image.topic(delete.name()).isPresent();
       case AlterTopicConfigsRequest alter -> image.topic(alter.topic()).isPresent();

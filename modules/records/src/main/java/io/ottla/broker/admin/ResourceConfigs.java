@@ -3,7 +3,6 @@ package io.ottla.broker.admin;
 import io.ottla.common.error.ErrorCode;
 import io.ottla.common.metadata.ConfigResource;
 import io.ottla.common.metadata.MetadataImage;
-import io.ottla.common.metadata.MetadataLevel;
 import io.ottla.common.metadata.TopicImage;
 import io.ottla.common.metadata.queue.QueueDefinition;
 import io.ottla.common.metadata.queue.QueueKind;
@@ -14,6 +13,7 @@ import io.ottla.common.metadata.settings.ConfigKey;
 import io.ottla.common.metadata.settings.GroupConfigs;
 import io.ottla.common.metadata.settings.TopicConfigs;
 import io.ottla.common.security.AclOperation;
+import io.ottla.common.wire.admin.AlterClusterConfigsRequest;
 import io.ottla.common.wire.admin.AlterResourceConfigsRequest;
 import io.ottla.common.wire.admin.AlterTopicConfigsRequest;
 import io.ottla.common.wire.admin.AlterTopicConfigsRequest.Change;
@@ -62,8 +62,8 @@ public final class ResourceConfigs {
   /** Returns the ids of the groups with settings or queues on which the caller has DESCRIBE or DESCRIBE_CONFIGS. */
   public List<String> groups() {
     MetadataImage image = cluster.image();
-    Stream<String> withQueues = image.level() < MetadataLevel.RELEASE_0_3 ? Stream.empty()
-        : image.queues().values().stream().filter(queue -> queue.kind() == QueueKind.QUEUE).map(QueueDefinition::name);
+    Stream<String> withQueues =
+        image.queues().values().stream().filter(queue -> queue.kind() == QueueKind.QUEUE).map(QueueDefinition::name);
     return Stream.concat(image.groupsWithConfigs().stream(), withQueues).distinct().sorted()
         .filter(id -> cluster.allowsOnGroup(AclOperation.DESCRIBE, id)
             || cluster.allowsOnGroup(AclOperation.DESCRIBE_CONFIGS, id))
@@ -91,9 +91,6 @@ public final class ResourceConfigs {
 
   /** Applies the changes atomically, and leaves the resource's other settings unchanged. */
   public void alter(ConfigResource resource, List<Change> changes, boolean validateOnly) {
-    if (changes.stream().anyMatch(change -> change.operation() != null)) {
-      cluster.requireLevel(MetadataLevel.KAFKA_PROTOCOL, "Appending to or subtracting from a setting");
-    }
     Set<String> dynamic = dynamicNames(resource);
     Map<String, String> stored = cluster.image().configs(resource);
     // A client may reset a setting that is not set, or send back the current value of a setting that cannot change.
@@ -103,7 +100,7 @@ public final class ResourceConfigs {
         .toList();
     switch (resource.type()) {
       case TOPIC -> cluster.administer(new AlterTopicConfigsRequest(resource.name(), effective, validateOnly, true));
-      case CLUSTER -> new ConfigAdmin(cluster).applyToCluster(effective, validateOnly);
+      case CLUSTER -> cluster.administer(new AlterClusterConfigsRequest(effective, validateOnly));
       case BROKER -> {
         cluster.requireOnCluster(AclOperation.ALTER_CONFIGS);
         effective.stream().filter(change -> !dynamic.contains(change.name())).findFirst().ifPresent(change -> {
@@ -120,14 +117,12 @@ public final class ResourceConfigs {
     }
   }
 
-  private boolean isChangeableByName(ConfigResource resource, String name) {
-    return resource.equals(ConfigResource.CLUSTER) && cluster.image().level() >= MetadataLevel.RELEASE_0_4
-        && ClusterConfigs.changesOnlyByName(name);
+  private static boolean isChangeableByName(ConfigResource resource, String name) {
+    return resource.equals(ConfigResource.CLUSTER) && ClusterConfigs.changesOnlyByName(name);
   }
 
   private void alterGroupOrBroker(ConfigResource resource, List<Change> changes, boolean validateOnly) {
     if (!changes.isEmpty()) {
-      cluster.requireLevel(MetadataLevel.RELEASE_0_3, "A setting for one group or broker");
       AlterResourceConfigsRequest request =
           new AlterResourceConfigsRequest(resource.type(), resource.name(), changes, validateOnly);
       cluster.administer(request.newDeadLetterTopic() == null || !cluster.enforcesAcls() ? request
@@ -144,13 +139,12 @@ public final class ResourceConfigs {
         validateOnly);
   }
 
-  private Set<String> dynamicNames(ConfigResource resource) {
-    int level = cluster.image().level();
+  private static Set<String> dynamicNames(ConfigResource resource) {
     return switch (resource.type()) {
-      case TOPIC -> names(TopicConfigs.supported(level));
-      case BROKER -> names(BrokerConfigs.supported(level));
-      case GROUP -> names(GroupConfigs.supported(level));
-      case CLUSTER -> ClusterConfigs.dynamicNames(level);
+      case TOPIC -> TopicConfigs.all().keySet();
+      case BROKER -> names(BrokerConfigs.all());
+      case GROUP -> names(GroupConfigs.all());
+      case CLUSTER -> ClusterConfigs.dynamicNames();
     };
   }
 

@@ -3,7 +3,6 @@ package io.ottla.broker.admin;
 import io.ottla.common.error.ErrorCode;
 import io.ottla.common.error.OttlaException;
 import io.ottla.common.error.Outcome;
-import io.ottla.common.metadata.MetadataLevel;
 import io.ottla.common.security.AclOperation;
 import io.ottla.common.security.ScramCredential;
 import io.ottla.common.security.SecurityImage;
@@ -33,13 +32,7 @@ public final class ScramAdmin {
 
   public ScramAdmin(AuthorizedAdmin cluster) {
     cluster.requireOnCluster(AclOperation.ALTER);
-    requireLevel(cluster);
     this.cluster = cluster;
-  }
-
-  /** The broker checks the level, because an older controller would ignore the credentials and report success. */
-  static void requireLevel(AuthorizedAdmin cluster) {
-    cluster.requireLevel(MetadataLevel.KAFKA_PROTOCOL, "SCRAM");
   }
 
   /** Applies the changes, and returns the failure of each user whose change was not confirmed. */

@@ -2,12 +2,10 @@ package io.ottla.broker.admin;
 
 import io.ottla.broker.admin.SecurityView.UserSummary;
 import io.ottla.common.error.ErrorCode;
-import io.ottla.common.metadata.MetadataLevel;
 import io.ottla.common.security.Acl;
 import io.ottla.common.security.AclMistakes;
 import io.ottla.common.security.AclOperation;
 import io.ottla.common.security.ApiKey;
-import io.ottla.common.security.ResourceType;
 import io.ottla.common.security.ScramCredential;
 import io.ottla.common.security.ScramMechanism;
 import io.ottla.common.wire.admin.AlterSecurityRequest;
@@ -44,7 +42,6 @@ public final class SecurityAdmin {
 
   /** Creates a user, with a SCRAM credential for each of the given mechanisms. */
   public UserSummary createUser(String name, String password, Set<ScramMechanism> scram) {
-    requireLevelFor(cluster, scram);
     UserChange user = new UserChange(name, UserAction.CREATE, verifier(password), true);
     cluster.administer(AlterSecurityRequest.of(user).withScram(
         scramCredentials(cluster, name, null, password, scram), List.of()));
@@ -82,16 +79,9 @@ public final class SecurityAdmin {
     public void set(String password, @Nullable Set<ScramMechanism> scram) {
       UserSummary known = SecurityView.user(cluster.image().security(), user);
       Set<ScramMechanism> mechanisms = scram == null ? Set.copyOf(known.scramMechanisms()) : scram;
-      requireLevelFor(cluster, mechanisms);
       UserChange change = new UserChange(user, UserAction.UPDATE, verifier(password), null);
       cluster.administer(AlterSecurityRequest.of(change).withScram(
           scramCredentials(cluster, user, null, password, mechanisms), List.of()));
-    }
-  }
-
-  private static void requireLevelFor(AuthorizedAdmin cluster, Set<ScramMechanism> mechanisms) {
-    if (!mechanisms.isEmpty()) {
-      ScramAdmin.requireLevel(cluster);
     }
   }
 
@@ -115,8 +105,8 @@ public final class SecurityAdmin {
   }
 
   /**
-   * Creates an API key for a user. If {@code lifetimeMs} is null, the key never expires. The key gets SCRAM credentials
-   * whenever the metadata level supports them, because a random secret cannot be guessed from them.
+   * Creates an API key for a user. If {@code lifetimeMs} is null, the key never expires. The key always gets SCRAM
+   * credentials, because a random secret cannot be guessed from them.
    */
   public NewKey createKey(String user, String description, @Nullable Long lifetimeMs) {
     // The URL-safe alphabet needs no escaping in a header.
@@ -124,10 +114,8 @@ public final class SecurityAdmin {
     long nowMs = System.currentTimeMillis();
     ApiKey key = new ApiKey(HexFormat.of().formatHex(random(KEY_ID_BYTES)), user, ApiKey.hashOf(secret), description,
         nowMs, lifetimeMs == null ? ApiKey.NEVER : nowMs + lifetimeMs);
-    Set<ScramMechanism> scram =
-        cluster.image().level() >= MetadataLevel.KAFKA_PROTOCOL ? Set.of(ScramMechanism.values()) : Set.of();
     cluster.administer(AlterSecurityRequest.ofKeys(List.of(key), List.of())
-        .withScram(scramCredentials(cluster, user, key.id(), secret, scram), List.of()));
+        .withScram(scramCredentials(cluster, user, key.id(), secret, Set.of(ScramMechanism.values())), List.of()));
     return new NewKey(key, secret);
   }
 
@@ -162,10 +150,6 @@ public final class SecurityAdmin {
 
   /** Like {@link #createAcls}, but as Kafka does, also stores ALLOW entries for an operation that has no effect. */
   public void importAcls(List<Acl> acls) {
-    if (acls.stream().anyMatch(acl -> acl.type() == ResourceType.SUBJECT)) {
-      cluster.requireOnCluster(AclOperation.ALTER);
-      cluster.requireLevel(MetadataLevel.RELEASE_0_3, "An ACL on a subject");
-    }
     cluster.administer(AlterSecurityRequest.ofAcls(acls, List.of()));
   }
 

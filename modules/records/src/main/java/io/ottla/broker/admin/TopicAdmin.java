@@ -2,7 +2,6 @@ package io.ottla.broker.admin;
 
 import io.ottla.common.error.ErrorCode;
 import io.ottla.common.error.OttlaException;
-import io.ottla.common.metadata.MetadataLevel;
 import io.ottla.common.metadata.PartitionState;
 import io.ottla.common.metadata.TopicImage;
 import io.ottla.common.security.AclOperation;
@@ -57,7 +56,7 @@ public final class TopicAdmin {
         .orElseThrow(() -> ErrorCode.UNKNOWN_PARTITION.exception("Partition " + partition + " not found."));
   }
 
-  /** Returns the cluster's metadata level, which determines the features that producers can use. Needs no ACL. */
+  /** Returns the cluster's metadata level. Needs no ACL. */
   public int metadataLevel() {
     return cluster.image().level();
   }
@@ -107,7 +106,6 @@ public final class TopicAdmin {
 
   /** Deletes the topic with this id, but never a later topic of the same name. Returns the topic's name. */
   public String delete(UUID id) {
-    cluster.requireLevel(MetadataLevel.KAFKA_PROTOCOL, "Deleting a topic by id");
     if (!caughtUp && cluster.image().topic(id).isEmpty()) {
       cluster.requireLatest();
       caughtUp = true;
@@ -126,16 +124,12 @@ public final class TopicAdmin {
 
   /** @param assignments the replicas of each new partition, or null to let the controller place them */
   public void addPartitions(String topic, int total, @Nullable List<List<Integer>> assignments, boolean validateOnly) {
-    if (assignments != null) {
-      cluster.requireLevel(MetadataLevel.KAFKA_PROTOCOL, "Assigning the replicas of new partitions");
-    }
     cluster.administer(new CreatePartitionsRequest(topic, total, validateOnly, assignments));
   }
 
   /** Lets the controller add replicas in the background, unless all partitions have this many. */
   public void raiseReplicationFactor(String topic, int factor) {
     if (describe(topic).partitions().stream().anyMatch(state -> state.target().size() != factor)) {
-      cluster.requireLevel(MetadataLevel.RELEASE_0_4, "Changing the replication factor");
       cluster.administer(new RaiseReplicationFactorRequest(topic, factor));
     }
   }
@@ -213,7 +207,6 @@ public final class TopicAdmin {
   /** Compares the logs of a topic's partitions without a leader, as an unclean election would. */
   public ElectLeadersResponse compareLogs(String topic) {
     describe(topic);
-    cluster.requireLevel(MetadataLevel.RELEASE_0_4, "Comparing the logs of replicas");
     return cluster.query(new ElectLeadersRequest(ElectLeadersRequest.Type.UNCLEAN, topic, null, false, true));
   }
 }

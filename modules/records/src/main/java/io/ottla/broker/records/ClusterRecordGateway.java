@@ -169,14 +169,11 @@ public final class ClusterRecordGateway implements RecordGateway {
   @Override
   public List<RecordResult> produce(ProduceCommand command, HeldMemory memory) {
     MetadataImage image = view.image();
-    if (command.guard() != null) {
-      ProduceRules.requireKafkaLevel("Idempotency keys, producer sessions and conditional writes", image);
-    }
     TopicImage topic = ProduceRules.writableTopic(image, command.topic());
     if (command.validation() == Validation.WITHOUT_SCHEMA) {
       return write(command, null, _ -> SchemaCheck.PASSED, image, topic, memory);
     }
-    MovableKeys keys = MovableKeys.of(command, image);
+    MovableKeys keys = MovableKeys.of(command);
     if (topic.isTyped() || command.encodings().namesSchemas() || (keys != null && keys.mayBeEncoded(image, topic))) {
       TypedProduce request =
           new TypedProduce(schemas.registry(), topic, command, new TopicLog(image, topic, memory), memory);

@@ -7,7 +7,6 @@ import io.ottla.broker.registry.format.PathRule;
 import io.ottla.broker.security.RequestContext;
 import io.ottla.common.error.ErrorCode;
 import io.ottla.common.error.OttlaException;
-import io.ottla.common.metadata.MetadataLevel;
 import io.ottla.common.metadata.registry.EffectiveConfig;
 import io.ottla.common.metadata.registry.RegistryImage;
 import io.ottla.common.metadata.registry.RegistryLimits;
@@ -65,7 +64,6 @@ public final class AuthorizedRegistry {
       RegistryErrors.requireValidSubject(subject);
       cluster.requireOnCluster(AclOperation.ALTER_CONFIGS);
     }
-    RegistryAdmin.requireLevel(cluster);
     for (int attempt = 0; attempt < MAX_ATTEMPTS; attempt++) {
       RegistryImage image =
           submission.id() == null ? imageWithReadableReferences(submission) : imageWithReferences(submission);
@@ -111,7 +109,7 @@ public final class AuthorizedRegistry {
       }
       RegistryImage current = imageWithReadableReferences(submission);
       Purpose purpose = submission.origin() == null ? Purpose.LOOKUP : Purpose.IDENTITY;
-      try (Candidate candidate = candidate(current, subject, submission, submission.pathRule(defaultRule()))) {
+      try (Candidate candidate = candidate(current, subject, submission)) {
         return matcher.findLive(current, subject, candidate, purpose)
             .or(() -> includeDeleted ? matcher.findDeleted(current, subject, candidate, purpose) : Optional.empty());
       }
@@ -131,7 +129,7 @@ public final class AuthorizedRegistry {
           || image.effectiveMode(subject) == RegistryMode.IMPORT) {
         return List.of();
       }
-      requireLevelFor(candidate.parsedStrictly());
+      candidate.parsedStrictly();
       return new CompatibilityCheck(schemas, candidate, image.effectiveConfig(subject)).withSubject(image, subject);
     }
   }
@@ -145,20 +143,18 @@ public final class AuthorizedRegistry {
             .orElseThrow(() -> RegistryErrors.noVersion(version)));
     RegistryImage image = imageWithReadableReferences(submission);
     try (Candidate candidate = candidate(image, subject, submission)) {
-      requireLevelFor(candidate.parsedStrictly());
+      candidate.parsedStrictly();
       return other.map(new CompatibilityCheck(schemas, candidate, image.effectiveConfig(subject))::with)
           .orElse(List.of());
     }
   }
 
   public ResolvedSchema resolve(int id) {
-    RegistryAdmin.requireLevel(cluster);
     return schemas.resolve(queries().schema(id));
   }
 
   /** @param version a number, or {@link SubjectQueries#LATEST} */
   public SubjectSchema resolve(String subject, int version) {
-    RegistryAdmin.requireLevel(cluster);
     return schemas.resolve(queries().version(subject, version, false));
   }
 
@@ -190,7 +186,7 @@ public final class AuthorizedRegistry {
     // A client that may read only a referenced version gets the same error as for another version that exists.
     requireReadable(subject);
     access.require(context, AclOperation.WRITE, subject);
-    requireLevelFor(candidate.parsedStrictly());
+    candidate.parsedStrictly();
     SchemaContent content = contentOfNewVersion(image, subject, candidate);
     Revisions revisions = image.revisions(subject, content.references());
     // In the other modes, the controller rejects the request.
@@ -213,12 +209,8 @@ public final class AuthorizedRegistry {
 
   /** A soft-deleted schema gets its id again, unless a new id would end a disagreement about its message paths. */
   private SchemaContent contentOfNewVersion(RegistryImage image, String subject, Candidate candidate) {
-    Optional<StoredSchema> deleted =
-        matcher.findDeleted(image, subject, candidate, Purpose.IDENTITY).map(RegisteredVersion::schema);
-    if (mayHaveOlderBrokers()) {
-      return deleted.map(StoredSchema::content).orElseGet(candidate::canonical);
-    }
-    return deleted.filter(stored -> !matcher.layout(stored).ambiguous()).map(StoredSchema::content)
+    return matcher.findDeleted(image, subject, candidate, Purpose.IDENTITY).map(RegisteredVersion::schema)
+        .filter(stored -> !matcher.layout(stored).ambiguous()).map(StoredSchema::content)
         .orElseGet(() -> withInheritedMetadata(image, subject, candidate.canonical()));
   }
 
@@ -233,28 +225,12 @@ public final class AuthorizedRegistry {
         ? PathRule.AS_DESCRIPTOR : PathRule.DECLARED;
   }
 
-  /** A broker of version 0.3 finds a registered schema only in the form that it would have stored itself. */
-  private boolean mayHaveOlderBrokers() {
-    return cluster.image().level() < MetadataLevel.RELEASE_0_4;
-  }
-
   private RegisteredVersion importSchema(RegistryImage image, String subject, Submission submission,
       Candidate candidate, int id) {
-    requireLevelFor(candidate.parsed());
     SchemaContent content = image.schema(id).filter(stored -> matcher.isIdentical(image, stored, candidate))
         .map(StoredSchema::content).orElseGet(candidate::canonical);
     return send(new RegisterSchemaRequest(subject, content, image.revisions(subject, content.references()), id,
         submission.version(), submission.guid(), submission.force()));
-  }
-
-  private void requireLevelFor(ParsedSchema schema) {
-    int level = cluster.image().level();
-    // A compatibility check also works below the registry's own level.
-    if (schema.metadataLevel() > Math.max(level, MetadataLevel.RELEASE_0_3)) {
-      throw ErrorCode.INVALID_REGISTRY_SCHEMA.exception("The names in the schema require metadata level "
-          + schema.metadataLevel() + ", but the cluster has level " + level
-          + ". Upgrade all nodes, then run: ottla features upgrade");
-    }
   }
 
   private RegisteredVersion send(RegisterSchemaRequest request) {
@@ -291,12 +267,6 @@ public final class AuthorizedRegistry {
   }
 
   private Candidate candidate(RegistryImage image, String subject, Submission submission) {
-    boolean isCopy = submission.id() != null || submission.origin() != null;
-    return candidate(image, subject, submission,
-        !isCopy && mayHaveOlderBrokers() ? PathRule.COMPILED : submission.pathRule(defaultRule()));
-  }
-
-  private Candidate candidate(RegistryImage image, String subject, Submission submission, PathRule rule) {
     SchemaContent sent = submission.content();
     List<SchemaReference> references = sent.references().stream().map(one -> new SchemaReference(one.name(),
         one.subject(), target(image, one).orElseThrow(() -> RegistryErrors.noReference(one)).version())).distinct()
@@ -305,8 +275,8 @@ public final class AuthorizedRegistry {
       throw ErrorCode.INVALID_REGISTRY_SCHEMA.exception("Two references have the same name but different targets.");
     }
     return new Candidate(image, new SchemaContent(sent.type(), sent.text(), references, sent.metadata()),
-        Objects.requireNonNullElse(submission.normalize(), image.effectiveConfig(subject).normalize()), rule,
-        schemas.permits());
+        Objects.requireNonNullElse(submission.normalize(), image.effectiveConfig(subject).normalize()),
+        submission.pathRule(defaultRule()), schemas.permits());
   }
 
   private void requireAnyVersionReadable(String subject) {

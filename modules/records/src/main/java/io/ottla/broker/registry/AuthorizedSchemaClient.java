@@ -3,7 +3,6 @@ package io.ottla.broker.registry;
 import io.ottla.broker.admin.AuthorizedAdmin;
 import io.ottla.broker.security.RequestContext;
 import io.ottla.common.metadata.MetadataImage;
-import io.ottla.common.metadata.MetadataLevel;
 import io.ottla.common.metadata.TopicImage;
 import io.ottla.common.metadata.registry.RegistryImage;
 import io.ottla.common.metadata.registry.SubjectVersion;
@@ -67,9 +66,7 @@ final class AuthorizedSchemaClient implements SchemaClient {
     String topic = topics.stream().filter(name -> cluster.allows(AclOperation.DESCRIBE, name)).findFirst()
         .map(name -> "topic " + name + (topics.size() > 1 ? " or another topic" : "")).orElse("a topic");
     String remedy = previous.deleted() ? "register schema " + previous.id() + " again"
-        : "set the topic's " + TopicTyping.KEY_VERSION + "=" + previous.version()
-            + (image.level() < MetadataLevel.RELEASE_0_4 ? ", which requires metadata level 5," : ",")
-            + " or delete version " + version;
+        : "set the topic's " + TopicTyping.KEY_VERSION + "=" + previous.version() + ", or delete version " + version;
     keyWarnings++;
     warnings.accept("Keys that the broker encodes with this subject for " + topic + " now get other bytes, so they can "
         + "go to other partitions, and compaction does not match them with existing keys. To keep their bytes, "

@@ -71,7 +71,7 @@ final class Candidate implements AutoCloseable {
     return permits.run(characters(), () -> source.lookupKey(schema));
   }
 
-  /** Returns the content that a registration below metadata level 5 stores, if it is known to differ. */
+  /** Returns the content under {@link PathRule#COMPILED}, which stored schemas can have, if it is known to differ. */
   Optional<SchemaContent> compiled() {
     return Optional.ofNullable(normalize ? null : parsed().layout().compiledText())
         .map(text -> new SchemaContent(sent.type(), text, sent.references(), sent.metadata()));

@@ -3,7 +3,6 @@ package io.ottla.broker.registry;
 import io.ottla.broker.admin.AuthorizedAdmin;
 import io.ottla.broker.security.RequestContext;
 import io.ottla.common.error.ErrorCode;
-import io.ottla.common.metadata.MetadataLevel;
 import io.ottla.common.metadata.registry.RegistryConfig;
 import io.ottla.common.metadata.registry.RegistryImage;
 import io.ottla.common.metadata.registry.RegistryMode;
@@ -37,7 +36,6 @@ public final class RegistryAdmin {
    */
   public List<Integer> delete(String subject, @Nullable Integer version, boolean permanent) {
     access.require(context, AclOperation.DELETE, subject);
-    requireLevel(cluster);
     return cluster.administer(new DeleteSubjectRequest(subject, version, permanent)).versions();
   }
 
@@ -92,17 +90,12 @@ public final class RegistryAdmin {
     cluster.administer(new RaiseSchemaIdRequest(nextId));
   }
 
-  static void requireLevel(AuthorizedAdmin cluster) {
-    cluster.requireLevel(MetadataLevel.RELEASE_0_3, "The schema registry");
-  }
-
   private void requireAlterable(@Nullable String subject) {
     if (subject == null) {
       cluster.requireOnCluster(AclOperation.ALTER_CONFIGS);
     } else {
       access.require(context, AclOperation.ALTER_CONFIGS, subject);
     }
-    requireLevel(cluster);
   }
 
   private static RegistryConfig config(RegistryImage image, @Nullable String subject, boolean defaultToGlobal) {

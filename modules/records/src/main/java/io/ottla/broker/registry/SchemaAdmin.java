@@ -3,7 +3,6 @@ package io.ottla.broker.registry;
 import io.ottla.broker.admin.AuthorizedAdmin;
 import io.ottla.broker.schema.CompiledSchema;
 import io.ottla.common.error.ErrorCode;
-import io.ottla.common.metadata.MetadataLevel;
 import io.ottla.common.metadata.TopicImage;
 import io.ottla.common.metadata.TopicSchema;
 import io.ottla.common.security.AclOperation;
@@ -34,22 +33,15 @@ public final class SchemaAdmin {
     return found.schema();
   }
 
-  /** Throws unless the caller may change the topic's schema and the cluster supports schemas. */
+  /** Throws unless the caller may change the topic's schema. */
   public TopicImage requireAlterable(String topic) {
-    TopicImage found = topic(AclOperation.ALTER_CONFIGS, topic);
-    cluster.requireLevel(MetadataLevel.KAFKA_PROTOCOL, "A topic schema");
-    return found;
+    return topic(AclOperation.ALTER_CONFIGS, topic);
   }
 
   /** Sets a schema. A document that equals the current one as a JSON value changes nothing. */
   public Stored set(String topic, String document) {
     String current = requireAlterable(topic).schema().document();
-    CompiledSchema compiled = CompiledSchema.of(document);
-    String feature = compiled.level4Feature();
-    if (feature != null) {
-      cluster.requireLevel(MetadataLevel.RELEASE_0_3, "A schema with " + feature);
-    }
-    List<String> warnings = compiled.warnings(cluster.image().level());
+    List<String> warnings = CompiledSchema.of(document).warnings();
     boolean same = current != null && CompiledSchema.areEqual(current, document);
     AlterTopicSchemaResponse set = cluster.administer(new AlterTopicSchemaRequest(topic, same ? current : document));
     return new Stored(set.version(), set.created(), warnings);

@@ -16,8 +16,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Authorizes the clients on whose behalf another broker has forwarded a request. A request without clients comes from a
- * broker itself, or from an older broker. The sender may know an ACL that this broker has not applied yet, so this
- * class blocks to catch up with the metadata before it denies a request. Thread-safe.
+ * broker itself. The sender may know an ACL that this broker has not applied yet, so this class blocks to catch up with
+ * the metadata before it denies a request. Thread-safe.
  */
 public final class ForwardedAuthorizer {
   private static final Duration CATCH_UP_TIMEOUT = Duration.ofMillis(200);

@@ -5,7 +5,6 @@ import io.ottla.common.config.Mechanism;
 import io.ottla.common.error.ErrorCode;
 import io.ottla.common.error.OttlaException;
 import io.ottla.common.metadata.MetadataImage;
-import io.ottla.common.metadata.MetadataLevel;
 import io.ottla.common.security.ApiKey;
 import io.ottla.common.security.Caller;
 import io.ottla.common.security.EndedSessions;
@@ -189,16 +188,14 @@ public final class Sessions {
     ApiKey key = identity.key();
     User user = identity.user();
     String stored = key != null ? key.hash() : user != null ? user.verifier() : "";
-    MetadataImage now = image.get();
-    String seed = now.security().scram().seed();
+    String seed = image.get().security().scram().seed();
     List<NodeSecret> shared = secrets.get();
     if (shared.isEmpty()) {
       return List.of(key(Hmac.of(key(seed.isEmpty() ? localSecret : seed), PURPOSE, stored)));
     }
-    // Below level 4, brokers of an older version derive the same key. From level 4, the seed ties a session to the
-    // cluster whose metadata can end it: a restored cluster may have the same users and the same shared secret.
-    String material = now.level() < MetadataLevel.RELEASE_0_3 ? stored : seed + stored;
-    return shared.stream().map(secret -> key(Hmac.of(secret.key(), PURPOSE, material))).toList();
+    // The seed ties a session to the cluster whose metadata can end it: a restored cluster may have the same users and
+    // the same shared secret.
+    return shared.stream().map(secret -> key(Hmac.of(secret.key(), PURPOSE, seed + stored))).toList();
   }
 
   private static SecretKey key(String material) {

@@ -5,8 +5,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.ottla.broker.catalog.MetadataLog;
 import io.ottla.common.error.ErrorCode;
 import io.ottla.common.error.OttlaException;
-import io.ottla.common.metadata.MetadataLevel;
-import io.ottla.common.metadata.MetadataRecord;
 import io.ottla.common.wire.admin.AdminRequest;
 import io.ottla.common.wire.admin.AdminResponse;
 import io.ottla.common.wire.admin.CreateTopicRequest;
@@ -50,7 +48,6 @@ class RequestCollapserTest {
 
   /** The controller responds to the first topic only after the others have been queued in order. */
   private List<String> createAll(int partitions, List<String> names) {
-    raiseLevel();
     List<CompletableFuture<String>> results = new ArrayList<>();
     for (String name : names) {
       results.add(CompletableFuture.supplyAsync(() -> create(name, partitions), task -> {
@@ -62,10 +59,6 @@ class RequestCollapserTest {
     }
     responding.complete(true);
     return results.stream().map(CompletableFuture::join).toList();
-  }
-
-  private void raiseLevel() {
-    log.add(new MetadataRecord.FeatureLevel(MetadataLevel.FEATURE, MetadataLevel.RELEASE_0_3));
   }
 
   @Test
@@ -83,10 +76,8 @@ class RequestCollapserTest {
   }
 
   @Test
-  void anOlderClusterAndAnExistingTopicGetNoBatch() {
+  void anExistingTopicGetsNoBatch() {
     responding.complete(true);
-    assertThat(create("new", 1)).isEqualTo("alone");
-    raiseLevel();
     log.create("old", 1, 1);
     assertThat(create("old", 1)).isEqualTo("alone");
     assertThat(batchSizes).isEmpty();

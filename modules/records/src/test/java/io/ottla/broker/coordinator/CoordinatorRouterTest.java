@@ -131,9 +131,9 @@ class CoordinatorRouterTest {
   @Test
   void aRejectedCreationOfTheTopicFailsTheRequest() {
     topicCreation = () -> {
-      throw ErrorCode.UNSUPPORTED_LEVEL.exception("too old");
+      throw ErrorCode.INVALID_REQUEST.exception("rejected");
     };
-    assertThat(call(RetryPolicy.DEFAULT)).isEqualTo("UNSUPPORTED_LEVEL");
+    assertThat(call(RetryPolicy.DEFAULT)).isEqualTo("INVALID_REQUEST");
     assertThat(cluster.nowMs).isZero();
   }
 

@@ -395,11 +395,4 @@ class GuardedProduceTest {
     }
     assertThat(broker.values()).hasSize(1);
   }
-
-  @Test
-  void keysRequireMetadataLevelThreeEvenIfTheTopicDoesNotExist() {
-    assertThatThrownBy(() -> produce(broker.gateway(MetadataImage.EMPTY), KEY, Validation.EACH_RECORD, SPREAD))
-        .isInstanceOfSatisfying(OttlaException.class, e -> assertThat(e.code()).isEqualTo(ErrorCode.UNSUPPORTED_LEVEL))
-        .hasMessageContaining("ottla features upgrade");
-  }
 }

@@ -32,7 +32,7 @@ import java.util.Map;
 /** The controller's rules, and a broker whose image follows only when it catches up or sends a change. */
 final class LaggingCluster implements BrokerView, AdminGateway {
   private MetadataImage committed = MetadataDelta.of(MetadataImage.EMPTY, 1, 1,
-      List.of(new MetadataRecord.FeatureLevel(MetadataLevel.FEATURE, MetadataLevel.RELEASE_0_3))).image();
+      List.of(new MetadataRecord.FeatureLevel(MetadataLevel.FEATURE, MetadataLevel.RELEASE_0_4))).image();
   private MetadataImage applied = committed;
   boolean reachable = true;
   Runnable onRequest = () -> {};
@@ -48,10 +48,6 @@ final class LaggingCluster implements BrokerView, AdminGateway {
   static RequestContext anonymous() {
     return new RequestContext(new Authentication(Caller.anonymous("127.0.0.1"), true, () -> true), "CLIENT",
         mock(ClientTransport.class), mock(RequestUsage.class));
-  }
-
-  void raiseLevel(int level) {
-    change(new MetadataRecord.FeatureLevel(MetadataLevel.FEATURE, level));
   }
 
   void change(MetadataRecord record) {

@@ -34,7 +34,7 @@ class MessagePathPropertyTest {
   void producersShareAnIdExactlyIfTheirPathsAreEqualAndEveryConsumerReadsTheirMessages() {
     AtomicInteger disagreements = new AtomicInteger();
     SEEDS.forEach(seed -> {
-      RegistryFixture registry = new RegistryFixture().upgrade();
+      RegistryFixture registry = new RegistryFixture();
       Map<Map<String, List<Integer>>, Integer> ids = new HashMap<>();
       for (Producer producer : producers(seed)) {
         assertThat(registry.lookUp(producer.request())).isEqualTo(ids.getOrDefault(producer.paths(), 0));
@@ -50,12 +50,11 @@ class MessagePathPropertyTest {
 
   @Tag("simulation")
   @Test
-  void anImportAndALaterRestoreKeepThePathsOfAnotherRegistryAtEveryLevel() {
+  void anImportAndALaterRestoreKeepThePathsOfAnotherRegistry() {
     SEEDS.forEach(seed -> {
       RandomProtoFile file = new RandomProtoFile(seed);
       for (String text : List.of(javaText(file.source()), javaText(file.withEntries()))) {
-        RegistryFixture registry =
-            seed % 3 == 0 ? new RegistryFixture() : new RegistryFixture().upgrade().countMapEntries(seed % 3 == 1);
+        RegistryFixture registry = new RegistryFixture().countMapEntries(seed % 2 == 1);
         StoredSchema stored = registry.copy(7, text, Origin.OTHER);
 
         assertAllRead(registry, stored, javaPaths(text, false));
@@ -72,11 +71,11 @@ class MessagePathPropertyTest {
       Map<String, List<Integer>> paths = pythonPaths(new RandomProtoFile(seed).descriptor());
       List<Producer> producers = producers(seed);
       RegistryFixture registry = new RegistryFixture();
-      StoredSchema stored = registry.register(producers.getFirst().request());
+      StoredSchema stored = registry.storeCompiled(producers.getFirst().request());
       assertThat(stored.text()).doesNotContain("map_entry");
       assertFetchedFormsAreFound(registry, stored);
 
-      registry.upgrade().countMapEntries(seed % 2 == 0);
+      registry.countMapEntries(seed % 2 == 0);
       for (Producer producer : producers) {
         assertThat(registry.lookUp(producer.request())).isEqualTo(stored.id());
         assertThat(registry.register(producer.request())).isEqualTo(stored);
@@ -95,7 +94,7 @@ class MessagePathPropertyTest {
   void generatedCodeCanUseARegisteredFileIfMapEntriesCount() {
     SEEDS.forEach(seed -> {
       RandomProtoFile file = new RandomProtoFile(seed);
-      RegistryFixture registry = new RegistryFixture().upgrade().countMapEntries(true);
+      RegistryFixture registry = new RegistryFixture().countMapEntries(true);
       StoredSchema stored = registry.register(protobuf(file.source(), false));
       assertThat(registry.warnings).isEmpty();
       assertGeneratedCodeWorks(registry, stored, file);
@@ -118,7 +117,7 @@ class MessagePathPropertyTest {
     SEEDS.forEach(seed -> {
       RandomProtoFile file = new RandomProtoFile(seed);
       Map<String, List<Integer>> declared = javaPaths(file.source(), false);
-      RegistryFixture registry = new RegistryFixture().upgrade();
+      RegistryFixture registry = new RegistryFixture();
       for (boolean counts : List.of(false, true)) {
         StoredSchema stored = registry.countMapEntries(counts).register(protobuf(file.source(), false));
         assertThat(stored.id()).isEqualTo(1);
@@ -155,7 +154,7 @@ class MessagePathPropertyTest {
   }
 
   private static void assertRestores(StoredSchema stored, Map<String, List<Integer>> paths) throws IOException {
-    RegistryFixture target = new RegistryFixture().upgrade().countMapEntries(stored.text().length() % 2 == 0);
+    RegistryFixture target = new RegistryFixture().countMapEntries(stored.text().length() % 2 == 0);
     StoredSchema restored = target.copy(stored.id(), stored.text(), Origin.OTTLA);
     assertThat(restored.text()).isEqualTo(stored.text());
     assertBrokerAndPythonRead(target.parsed(restored), paths);

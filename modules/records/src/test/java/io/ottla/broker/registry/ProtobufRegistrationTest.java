@@ -52,8 +52,8 @@ class ProtobufRegistrationTest {
 
   @Test
   void aNewIdCountsDeclaredMessagesAndAnOldIdAlsoCountsMaps() {
-    StoredSchema old = registry.register(protobuf(EVENT, false));
-    StoredSchema added = registry.upgrade().client.register("other", protobuf(EVENT, false)).schema();
+    StoredSchema old = registry.storeCompiled(protobuf(EVENT, false));
+    StoredSchema added = registry.client.register("other", protobuf(EVENT, false)).schema();
 
     assertThat(old.text()).isEqualTo(EVENT);
     assertThat(List.of(decode(old, 1), decode(old, 2))).containsExactly(PAID, REFUNDED);
@@ -65,8 +65,8 @@ class ProtobufRegistrationTest {
   @ValueSource(strings = {"proto2", "proto3"})
   void theNextVersionOfAnUpgradedSubjectIsCompatibleAndKeepsItsPaths(String syntax) {
     String text = EVENT.replace("proto3", syntax).replace("int64", "optional int64");
-    registry.register(protobuf(text, false));
-    StoredSchema next = registry.upgrade().countMapEntries(true).register(protobuf(text + "message B {}", false));
+    registry.storeCompiled(protobuf(text, false));
+    StoredSchema next = registry.countMapEntries(true).register(protobuf(text + "message B {}", false));
 
     assertThat(next.text()).contains("message LabelsEntry");
     assertThat(List.of(decode(next, 1), decode(next, 2))).containsExactly(PAID, REFUNDED);
@@ -76,7 +76,7 @@ class ProtobufRegistrationTest {
 
   @Test
   void aRestoreCannotUseAnIdWithOtherPaths() {
-    registry.upgrade().register(protobuf(EVENT, false));
+    registry.register(protobuf(EVENT, false));
     SchemaContent content = protobuf(EVENT, false).content();
 
     assertThat(registry.lookUp(new Submission(content, false, null, null, null, false, Origin.OTTLA))).isZero();
@@ -94,7 +94,7 @@ class ProtobufRegistrationTest {
   @Test
   void aGroupDoesNotDisplaceADeclaredMessage() {
     String text = "message A { oneof o { group G = 1 { optional int32 n = 2; } } message B {} }";
-    ParsedSchema schema = registry.parsed(registry.upgrade().register(protobuf(text, false)));
+    ParsedSchema schema = registry.parsed(registry.register(protobuf(text, false)));
 
     assertThat(schema.messagePath("A.B")).containsExactly(0, 0);
     assertThat(schema.messagePath("A.G")).containsExactly(0, 1);
@@ -103,7 +103,7 @@ class ProtobufRegistrationTest {
   @Test
   void theOrderOfMessagesAndAnUndefinedOptionDistinguishSchemas() {
     String text = PROTO3 + "message A { int32 a = 1 [(unit) = 1]; } message B {}";
-    StoredSchema stored = registry.upgrade().register(protobuf(text, false));
+    StoredSchema stored = registry.register(protobuf(text, false));
 
     assertThat(registry.lookUp(protobuf(registry.parsed(stored).serializedText(), false))).isEqualTo(1);
     assertThat(registry.lookUp(protobuf(text.replace("1]", "2]"), false))).isZero();
@@ -113,12 +113,9 @@ class ProtobufRegistrationTest {
 
   @ParameterizedTest
   @ValueSource(strings = {"pg-main.public.orders", "db-010", "db.2024.orders-01"})
-  void aPackageOfKafkaConnectRegistersAndImportsOnceAllBrokersCanParseIt(String name) {
+  void aPackageOfKafkaConnectRegistersAndImports(String name) {
     String text = PROTO3 + "package " + name + "; message Envelope { Value after = 1; message Value {} }";
-    assertThatThrownBy(() -> registry.register(protobuf(text, false))).hasMessageContaining("metadata level 5");
-    assertThatThrownBy(() -> registry.copy(9, text, Origin.OTHER)).hasMessageContaining("metadata level 5");
-
-    ParsedSchema schema = registry.parsed(registry.upgrade().register(protobuf(text, true)));
+    ParsedSchema schema = registry.parsed(registry.register(protobuf(text, true)));
     assertThat(schema.codec(schema.messagePath("Envelope.Value")).recordName()).isEqualTo(name + ".Envelope.Value");
     assertThat(registry.lookUp(protobuf(schema.serializedText(), false))).isEqualTo(1);
     assertThat(registry.copy(9, text, Origin.OTHER).text()).contains("package " + name + ";");

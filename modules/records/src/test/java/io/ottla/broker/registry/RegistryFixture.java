@@ -5,25 +5,28 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
 import io.ottla.broker.registry.Submission.Origin;
 import io.ottla.broker.registry.format.ParsedSchema;
+import io.ottla.broker.registry.format.PathRule;
 import io.ottla.broker.security.RequestContext;
 import io.ottla.common.error.ErrorCode;
 import io.ottla.common.error.OttlaException;
 import io.ottla.common.metadata.ConfigResource;
-import io.ottla.common.metadata.MetadataLevel;
 import io.ottla.common.metadata.MetadataRecord;
+import io.ottla.common.metadata.registry.RegistryImage;
 import io.ottla.common.metadata.registry.SchemaType;
 import io.ottla.common.metadata.registry.StoredSchema;
+import io.ottla.common.wire.admin.RegisterSchemaRequest;
 import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/** One subject of a registry that starts at the metadata level of version 0.3. */
+/** One subject of a registry. */
 final class RegistryFixture {
   static final String SUBJECT = "s";
   private static final RequestContext CONTEXT = LaggingCluster.anonymous();
 
   final LaggingCluster cluster = new LaggingCluster();
-  private final RegistryFacade facade = cluster.facade(RegisteredSchemas.of(cluster), new SimpleMeterRegistry());
+  private final RegisteredSchemas schemas = RegisteredSchemas.of(cluster);
+  private final RegistryFacade facade = cluster.facade(schemas, new SimpleMeterRegistry());
   final AuthorizedRegistry client = facade.forClient(CONTEXT);
   final RegistryAdmin admin = facade.admin(CONTEXT);
   /** The warnings of the last registration. */
@@ -33,9 +36,16 @@ final class RegistryFixture {
     return new Submission(Submission.of(SchemaType.PROTOBUF, text).content(), normalize, null, null, null, false);
   }
 
-  RegistryFixture upgrade() {
-    cluster.raiseLevel(MetadataLevel.RELEASE_0_4);
-    return this;
+  /** Stores a schema in the form that versions before 0.4 gave it. */
+  StoredSchema storeCompiled(Submission submission) {
+    RegistryImage image = schemas.image();
+    try (Candidate candidate = new Candidate(image, submission.content(), Boolean.TRUE.equals(submission.normalize()),
+        PathRule.COMPILED, schemas.permits())) {
+      int id = cluster
+          .administer(new RegisterSchemaRequest(SUBJECT, candidate.canonical(), image.revisions(SUBJECT, List.of())))
+          .id();
+      return schemas.image().schema(id).orElseThrow();
+    }
   }
 
   RegistryFixture countMapEntries(boolean value) {

@@ -20,7 +20,7 @@ class SchemaLookupTest {
   private static final String REORDERED = "{'scale':2,'precision':9,'logicalType':'decimal','type':'bytes'}";
   private static final String OWNER = "{\"properties\":{\"owner\":\"billing\"}}";
 
-  private final RegistryFixture registry = new RegistryFixture().upgrade();
+  private final RegistryFixture registry = new RegistryFixture();
 
   private static Submission avro(String text, SchemaReference... references) {
     return Submission.of(SchemaType.AVRO, text.replace('\'', '"'), references);

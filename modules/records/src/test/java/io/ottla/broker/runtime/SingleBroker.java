@@ -60,7 +60,7 @@ import java.util.function.Supplier;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
-/** One broker with real logs at metadata level 3, and gateways whose guarded calls to it can fail. */
+/** One broker with real logs, and gateways whose guarded calls to it can fail. */
 public final class SingleBroker implements AutoCloseable {
   public static final String TOPIC = "orders";
 
@@ -89,7 +89,7 @@ public final class SingleBroker implements AutoCloseable {
     host = new TestHost(root, 1);
     host.remote = remote;
     Leases.grant(host.session);
-    change(List.of(new MetadataRecord.FeatureLevel(MetadataLevel.FEATURE, MetadataLevel.KAFKA_PROTOCOL)));
+    change(List.of(new MetadataRecord.FeatureLevel(MetadataLevel.FEATURE, MetadataLevel.RELEASE_0_4)));
   }
 
   /** Replaces the topic with a new and empty one, and ends all faults. */
@@ -117,7 +117,6 @@ public final class SingleBroker implements AutoCloseable {
   public void tier(MemoryTier tier, long remoteEnd, long localStart, long objectBytes) {
     TopicIdPartition id = new TopicIdPartition(topic().id(), 0);
     PartitionLog stored = host.store.log(id).orElseThrow();
-    change(List.of(new MetadataRecord.FeatureLevel(MetadataLevel.FEATURE, MetadataLevel.RELEASE_0_3)));
     change(List.of(new MetadataRecord.RemoteRecord.Topic(id.topicId(), RemoteTopic.Kind.TIERED, MemoryTier.GENERATION,
         MemoryTier.GENERATION, List.of()),
         new MetadataRecord.RemoteRecord.Log(id.topicId(), 0, tier.upload(id, stored, remoteEnd, objectBytes))));

@@ -45,7 +45,7 @@ class SessionsTest {
 
   @BeforeEach
   void createUsers() {
-    change(new MetadataRecord.FeatureLevel(MetadataLevel.FEATURE, MetadataLevel.KAFKA_PROTOCOL));
+    change(new MetadataRecord.FeatureLevel(MetadataLevel.FEATURE, MetadataLevel.RELEASE_0_4));
     change(new MetadataRecord.UserRecord(ALICE));
     change(new MetadataRecord.UserRecord(new User("admin", ALICE.verifier(), true)));
     change(new MetadataRecord.ApiKeyRecord(new ApiKey("k1", "alice", ApiKey.hashOf("secret"), "", 0, ApiKey.NEVER)));
@@ -111,20 +111,22 @@ class SessionsTest {
   }
 
   @Test
-  void theKeyOfTheReleasedVersionIsAcceptedOnlyBelowLevelFour() {
+  void aSessionKeyDependsOnTheSharedSecretTheSeedAndThePassword() {
     change(new MetadataRecord.ScramSeed("random"));
+    assertThat(sessions.resume(tokenSignedWith("random" + ALICE.verifier()), "h").authentication().caller().principal())
+        .isEqualTo("User:alice");
+    assertEnded(sessions, tokenSignedWith(ALICE.verifier()));
+  }
+
+  private static String tokenSignedWith(String material) {
     String payload = Hmac.text("""
         {"user":"alice","groups":[],"keyId":null,"external":false,"usedMs":1000000,"endMs":2000000}""");
-    String key = Hmac.of(SECRET.getFirst().key(), "console session", ALICE.verifier());
-    String released = payload + "." + Hmac.of(new SecretKeySpec(key.getBytes(UTF_8), "HmacSHA256"), payload);
-    assertThat(sessions.resume(released, "h").authentication().caller().principal()).isEqualTo("User:alice");
-    change(new MetadataRecord.FeatureLevel(MetadataLevel.FEATURE, MetadataLevel.RELEASE_0_3));
-    assertEnded(sessions, released);
+    String key = Hmac.of(SECRET.getFirst().key(), "console session", material);
+    return payload + "." + Hmac.of(new SecretKeySpec(key.getBytes(UTF_8), "HmacSHA256"), payload);
   }
 
   @Test
   void aSignOutEndsEveryCopyRenewalAndStreamButNoLaterSession() {
-    change(new MetadataRecord.FeatureLevel(MetadataLevel.FEATURE, MetadataLevel.RELEASE_0_3));
     String token = signIn();
     EndSessionsRequest end = sessions.signOut(token).orElseThrow();
     assertThat(end).isEqualTo(new EndSessionsRequest("alice", image.index()));

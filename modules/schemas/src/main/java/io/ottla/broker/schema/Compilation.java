@@ -48,7 +48,6 @@ final class Compilation {
   private final Subschemas subschemas = new Subschemas();
   private final List<UnionKeyword> unions = new ArrayList<>();
   private final SchemaWarnings warnings = new SchemaWarnings();
-  private @Nullable String level4Feature;
   private long sizeInBytes;
   private boolean finished;
 
@@ -72,7 +71,7 @@ final class Compilation {
     Schema schema = registry.getSchema(BASE, document);
     finish();
     CompiledSchema compiled = new CompiledSchema(schema, sizeInBytes + documentBytes, subschemas.hasNullable(),
-        level4Feature, warnings.list(document, subschemas));
+        warnings.list(document, subschemas));
     subschemas.clear();
     return compiled;
   }
@@ -94,11 +93,6 @@ final class Compilation {
     sizeInBytes += shapes.sizeInBytes();
   }
 
-  /** Records that brokers which support only metadata level 3 cannot compile the schema. */
-  void requireLevel4(String feature) {
-    level4Feature = level4Feature == null ? feature : level4Feature;
-  }
-
   private static Dialect standard(String id) {
     return switch (id) {
       case DialectId.DRAFT_2020_12, DialectId.OPENAPI_3_1, "http://json-schema.org/schema",
@@ -115,9 +109,6 @@ final class Compilation {
 
   private Dialect dialect(String id) {
     Dialect standard = standard(id);
-    if (!Set.of(DialectId.DRAFT_2020_12, DialectId.DRAFT_2019_09, DialectId.DRAFT_7).contains(id)) {
-      requireLevel4("$schema " + id);
-    }
     return Dialect.builder(id).specificationVersion(standard.getSpecificationVersion())
         .idKeyword(standard.getIdKeyword()).unknownKeywordFactory((name, _) -> {
           if (!standard.getKeywords().containsKey(name)) {
@@ -133,7 +124,7 @@ final class Compilation {
 
   private SchemaPattern pattern(String source) {
     return patterns.computeIfAbsent(source, _ -> {
-      PatternParser.Result parsed = new PatternParser(source, this::requireLevel4).parse();
+      PatternParser.Result parsed = new PatternParser(source).parse();
       grow(parsed.sizeInBytes());
       return new SchemaPattern(parsed.tree());
     });
@@ -174,12 +165,10 @@ final class Compilation {
       grow(name.equals("enum") || name.equals("const") ? NODE_BYTES + 16L * argument.toString().length()
           : (NODE_BYTES + length) * (1L + argument.size()));
       if (EXCLUSIVE_BOUNDS.contains(name) && argument.isBoolean()) {
-        requireLevel4("a boolean " + name);
         return null;
       }
       if (name.equals("id") && !context.getDialect().getIdKeyword().equals("id")) {
         // After draft-04 it is an annotation, which generators use for the name of a type. The library rejects it.
-        requireLevel4("the annotation id");
         return null;
       }
       boolean applies = name.equals("$ref") || !parent.getSchemaNode().has("$ref") || appliesSiblingsOfRef(context);

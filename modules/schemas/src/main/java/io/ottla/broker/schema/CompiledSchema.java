@@ -11,7 +11,6 @@ import io.ottla.broker.schema.Evaluation.Nullability;
 import io.ottla.common.error.ErrorCode;
 import io.ottla.common.error.OttlaException;
 import io.ottla.common.memory.HeldMemory;
-import io.ottla.common.metadata.MetadataLevel;
 import io.ottla.common.record.Header;
 import java.nio.ByteBuffer;
 import java.util.Base64;
@@ -21,8 +20,6 @@ import java.util.Map;
 import java.util.concurrent.locks.Lock;
 import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.Supplier;
-import java.util.stream.Stream;
-import org.jspecify.annotations.Nullable;
 
 /** A JSON Schema that is ready to validate values. Thread-safe. */
 public final class CompiledSchema {
@@ -38,15 +35,12 @@ public final class CompiledSchema {
   private final Schema schema;
   private final long sizeInBytes;
   private final boolean hasNullable;
-  private final @Nullable String level4Feature;
   private final List<String> warnings;
 
-  CompiledSchema(Schema schema, long sizeInBytes, boolean hasNullable, @Nullable String level4Feature,
-      List<String> warnings) {
+  CompiledSchema(Schema schema, long sizeInBytes, boolean hasNullable, List<String> warnings) {
     this.schema = schema;
     this.sizeInBytes = sizeInBytes;
     this.hasNullable = hasNullable;
-    this.level4Feature = level4Feature;
     this.warnings = warnings;
   }
 
@@ -85,7 +79,6 @@ public final class CompiledSchema {
       List<Violation> violations = Evaluation.run(meta, tree, budget, Nullability.IGNORED);
       JsonNode modern = violations.isEmpty() ? NullNode.getInstance() : tree.deepCopy();
       if (removeBooleanBounds(modern)) {
-        compilation.requireLevel4("a boolean exclusiveMinimum or exclusiveMaximum");
         violations = Evaluation.run(meta, modern, budget, Nullability.IGNORED);
       }
       if (!violations.isEmpty()) {
@@ -133,41 +126,30 @@ public final class CompiledSchema {
     return sizeInBytes;
   }
 
-  /** Returns a part of the schema that only brokers which support metadata level 4 can compile, if there is one. */
-  public @Nullable String level4Feature() {
-    return level4Feature;
+  /** Returns the parts of the document that have no effect, as sentences. */
+  public List<String> warnings() {
+    return warnings;
   }
 
-  /** Returns the parts of the document that have no effect at a metadata level, as sentences. */
-  public List<String> warnings(int level) {
-    return hasNullable && level < MetadataLevel.RELEASE_0_3
-        ? Stream.concat(warnings.stream(), Stream.of(SchemaWarnings.NULLABLE_IGNORED)).toList()
-        : warnings;
-  }
-
-  /**
-   * Returns the first violations of a record's value, or an empty list if the value matches.
-   *
-   * @param level the cluster's metadata level; below 4, other brokers may ignore {@code nullable}, so this one does too
-   */
-  List<Violation> violations(ByteBuffer value, List<Header> headers, Budget budget, int level) {
+  /** Returns the first violations of a record's value, or an empty list if the value matches. */
+  List<Violation> violations(ByteBuffer value, List<Header> headers, Budget budget) {
     try {
-      return evaluate(value, headers, budget, level);
+      return evaluate(value, headers, budget);
     } catch (SchemaException e) {
       return List.of(new Violation("", String.valueOf(e.getMessage())));
     }
   }
 
   /** Like {@link #violations}, but throws {@link SchemaException} if the value is malformed or exceeds a limit. */
-  List<Violation> evaluate(ByteBuffer value, List<Header> headers, Budget budget, int level) {
+  List<Violation> evaluate(ByteBuffer value, List<Header> headers, Budget budget) {
     budget.startValue(value.remaining());
     JsonNode tree = JsonValues.parse(value, budget);
     JsonNode data = isStructuredEvent(headers) ? eventData(tree, budget) : tree;
-    if (!hasNullable || level < MetadataLevel.RELEASE_0_3) {
+    if (!hasNullable) {
       return Evaluation.run(schema, data, budget, Nullability.IGNORED);
     }
     List<Violation> violations = Evaluation.run(schema, data, budget, Nullability.APPLIED);
-    // Under oneOf, not or if, nullable can fail a value that the stored schema has accepted at level 3.
+    // Under oneOf, not or if, nullable can fail a value that matches the schema without that keyword.
     return violations.isEmpty() || Evaluation.run(schema, data, budget, Nullability.IGNORED).isEmpty() ? List.of()
         : violations;
   }

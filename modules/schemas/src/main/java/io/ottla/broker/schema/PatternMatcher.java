@@ -21,7 +21,7 @@ public final class PatternMatcher {
   /** Estimates the heap size of a compiled pattern. Returns 0 if the pattern cannot be compiled. */
   public static long sizeInBytes(String pattern) {
     try {
-      return new PatternParser(pattern, _ -> {}).parse().sizeInBytes();
+      return new PatternParser(pattern).parse().sizeInBytes();
     } catch (UnusableInputException e) {
       return 0;
     }
@@ -43,7 +43,7 @@ public final class PatternMatcher {
   private Optional<SchemaPattern> compile(String pattern) {
     try {
       budget.spend(pattern.length());
-      PatternParser.Result parsed = new PatternParser(pattern, _ -> {}).parse();
+      PatternParser.Result parsed = new PatternParser(pattern).parse();
       budget.spend(parsed.sizeInBytes() / BYTES_PER_STEP);
       cachedBytes += parsed.sizeInBytes();
       return Optional.of(new SchemaPattern(parsed.tree()));

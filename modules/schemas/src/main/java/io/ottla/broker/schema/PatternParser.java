@@ -11,7 +11,6 @@ import io.ottla.broker.schema.PatternNode.Sequence;
 import java.util.ArrayList;
 import java.util.HexFormat;
 import java.util.List;
-import java.util.function.Consumer;
 import java.util.function.IntPredicate;
 import org.jspecify.annotations.Nullable;
 
@@ -28,7 +27,6 @@ final class PatternParser {
   private static final Pattern QUANTIFIER = Pattern.compile("[*+?]|\\{(\\d{1,9})(?:,(\\d{0,9}))?\\}");
 
   private final String source;
-  private final Consumer<String> level4Features;
   private int properties;
   private int at;
 
@@ -38,10 +36,8 @@ final class PatternParser {
   /** @param states an upper bound, which must not change, because all broker versions must accept the same patterns */
   private record Part(PatternNode node, long states) {}
 
-  /** @param level4Features receives a description of each construct that requires metadata level 4 */
-  PatternParser(String source, Consumer<String> level4Features) {
+  PatternParser(String source) {
     this.source = source;
-    this.level4Features = level4Features;
   }
 
   /** @throws UnusableInputException if the expression is malformed, too large, or needs backtracking */
@@ -104,15 +100,12 @@ final class PatternParser {
     boolean ahead = take("?=") || take("?!");
     boolean lookaround = ahead || take("?<=") || take("?<!");
     boolean negated = source.charAt(at - 1) == '!';
-    if (lookaround) {
-      level4Features.accept("lookahead or lookbehind");
-    } else if (take("?P<")) {
-      level4Features.accept("a group in Python's syntax");
-      until('>');
-    } else if (take("?<")) {
-      until('>');
-    } else {
-      require(take("?:") || !take("?"), "it sets flags");
+    if (!lookaround) {
+      if (take("?P<") || take("?<")) {
+        until('>');
+      } else {
+        require(take("?:") || !take("?"), "it sets flags");
+      }
     }
     Part body = alternatives(depth + 1);
     require(take(")"), "a ')' is missing");
@@ -183,14 +176,9 @@ final class PatternParser {
     require(take("{") && ++properties <= 100, "it has a malformed \\p, or more than 100");
     String text = until('}');
     String name = text.substring(text.indexOf('=') + 1);
-    IntPredicate property = UnicodeProperties.basic(name);
+    IntPredicate property = UnicodeProperties.named(name);
     if (property == null) {
-      String described = "the Unicode property " + Violation.shorten(name, 50);
-      level4Features.accept(described);
-      property = UnicodeProperties.extended(name);
-      if (property == null) {
-        throw unsupported(described + " is unknown");
-      }
+      throw unsupported("the Unicode property " + Violation.shorten(name, 50) + " is unknown");
     }
     return property;
   }

@@ -2,14 +2,12 @@ package io.ottla.broker.schema;
 
 import io.ottla.broker.heap.HeapAccount;
 import io.ottla.common.memory.HeldMemory;
-import io.ottla.common.metadata.MetadataLevel;
 import io.ottla.common.metadata.TopicImage;
 import io.ottla.common.record.Header;
 import java.nio.ByteBuffer;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Objects;
-import java.util.function.IntSupplier;
 import java.util.function.ObjIntConsumer;
 import org.jspecify.annotations.Nullable;
 
@@ -20,22 +18,19 @@ import org.jspecify.annotations.Nullable;
 public final class SchemaValidator {
   private final ObjIntConsumer<String> rejected;
   private final HeapAccount account;
-  private final IntSupplier level;
   /** The compiled schemas by document, least recently used first. Guarded by this object's monitor. */
   private final LinkedHashMap<String, CompiledSchema> cache = new LinkedHashMap<>(16, 0.75f, true);
 
-  /** Creates a validator whose cache has no limit, at the newest metadata level, for tests. */
+  /** Creates a validator whose cache has no limit, for tests. */
   public SchemaValidator(ObjIntConsumer<String> rejected) {
-    this(rejected, HeapAccount.unlimited(), MetadataLevel.SUPPORTED::max);
+    this(rejected, HeapAccount.unlimited());
   }
 
   /**
    * @param rejected receives a topic's name and a number of records that were rejected because of its schema
    * @param account limits the cache of compiled schemas
-   * @param level returns the cluster's metadata level
    */
-  public SchemaValidator(ObjIntConsumer<String> rejected, HeapAccount account, IntSupplier level) {
-    this.level = level;
+  public SchemaValidator(ObjIntConsumer<String> rejected, HeapAccount account) {
     this.rejected = rejected;
     this.account = account;
   }
@@ -101,7 +96,7 @@ public final class SchemaValidator {
         schema = compiled(wanted);
         document = wanted;
       }
-      return schema.violations(value, headers, budget, level.getAsInt());
+      return schema.violations(value, headers, budget);
     }
 
     /** Starts a batch that can be retried alone. It fails with BUSY if earlier batches have used the work limit. */

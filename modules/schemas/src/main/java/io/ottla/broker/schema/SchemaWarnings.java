@@ -1,7 +1,6 @@
 package io.ottla.broker.schema;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import io.ottla.common.metadata.MetadataLevel;
 import io.ottla.common.text.NearestName;
 import java.util.ArrayList;
 import java.util.HashSet;
@@ -10,9 +9,6 @@ import java.util.Set;
 
 /** A linter for the mistakes that leave a schema valid but ineffective. Each instance serves one compilation. */
 final class SchemaWarnings {
-  static final String NULLABLE_IGNORED = "The keyword 'nullable' has no effect below metadata level "
-      + MetadataLevel.RELEASE_0_3 + ", so null is rejected. Add 'null' to 'type', or upgrade all nodes and run: "
-      + "ottla features upgrade";
   private static final int MAX_KEYWORDS = 3;
   private static final int MAX_EXAMINED_NAMES = 200;
   private static final int MAX_NAME_LENGTH = 30;

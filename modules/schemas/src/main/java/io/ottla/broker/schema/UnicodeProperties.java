@@ -15,11 +15,17 @@ final class UnicodeProperties {
   private UnicodeProperties() {
   }
 
+  /** Returns null if the name is unknown. */
+  static @Nullable IntPredicate named(String name) {
+    IntPredicate basic = basic(name);
+    return basic != null ? basic : extended(name);
+  }
+
   /**
-   * Returns a category by its short name or a script by its long name, which every metadata level supports. The tables
-   * are RE2/J's. The JDK's have another Unicode version, and would change the meaning of stored schemas.
+   * Returns a category by its short name or a script by its long name. The tables are RE2/J's. The JDK's have another
+   * Unicode version, and would change the meaning of stored schemas.
    */
-  static @Nullable IntPredicate basic(String name) {
+  private static @Nullable IntPredicate basic(String name) {
     try {
       return BASIC.computeIfAbsent(name, _ -> {
         Pattern pattern = Pattern.compile("\\p{" + name + "}");
@@ -31,7 +37,7 @@ final class UnicodeProperties {
   }
 
   /** Returns a category by its long name, a binary property, or a script that {@link #basic} does not know. */
-  static @Nullable IntPredicate extended(String name) {
+  private static @Nullable IntPredicate extended(String name) {
     String category = shortCategory(name);
     return category != null ? basic(category) : switch (name) {
       case "Cased_Letter", "LC" -> category("Lu").or(category("Ll")).or(category("Lt"));

@@ -1,7 +1,6 @@
 package io.ottla.broker.schema;
 
 import com.networknt.schema.SchemaException;
-import io.ottla.common.metadata.MetadataLevel;
 import java.nio.ByteBuffer;
 import java.util.List;
 
@@ -21,7 +20,7 @@ public final class ValueValidator {
    */
   public List<Violation> violations(ByteBuffer value, Budget budget) {
     try {
-      return schema.evaluate(value.duplicate(), List.of(), budget, MetadataLevel.RELEASE_0_3);
+      return schema.evaluate(value.duplicate(), List.of(), budget);
     } catch (UnusableInputException e) {
       throw e;
     } catch (SchemaException e) {

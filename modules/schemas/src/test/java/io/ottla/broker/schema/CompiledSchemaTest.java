@@ -9,7 +9,6 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.ottla.common.error.ErrorCode;
 import io.ottla.common.error.OttlaException;
-import io.ottla.common.metadata.MetadataLevel;
 import io.ottla.common.metadata.TopicSchema;
 import io.ottla.common.record.Header;
 import java.io.IOException;
@@ -174,19 +173,10 @@ class CompiledSchemaTest {
       {'patternProperties':{'^(?!a)':false}}                                                        | {'a':1} | {'b':1}
       {'pattern':'^\\\\p{Letter}$'}                                                                 | 'a'    | '1'
       """)
-  void aSchemaThatEarlierBrokersCannotCompileIsEnforcedAndRequiresLevel4(String text, String valid, String invalid) {
+  void oldDraftsAndExtendedPatternsAreEnforced(String text, String valid, String invalid) {
     String schema = text.replaceAll("'D(\\d)'", "'http://json-schema.org/draft-0$1/schema#'");
     assertThat(violations(schema, valid)).isEmpty();
     assertThat(violations(schema, invalid)).isNotEmpty();
-    assertThat(CompiledSchema.of(json(schema)).level4Feature()).isNotNull();
-  }
-
-  @Test
-  void aSchemaThatEarlierBrokersCompileDoesNotRequireLevel4() {
-    for (String schema : List.of(TestSchemas.events("oneOf", 2), "{" + DRAFT_7 + ",'pattern':'(?<a>\\\\p{L})'}",
-        "{'properties':{'exclusiveMinimum':true},'nullable':true}")) {
-      assertThat(CompiledSchema.of(json(schema)).level4Feature()).isNull();
-    }
   }
 
   @ParameterizedTest
@@ -197,19 +187,17 @@ class CompiledSchemaTest {
       'allOf':[{'$ref':'#/$defs/text'}]
       '$ref':'#/$defs/text'
       """)
-  void fromLevel4ANullableSubschemaAcceptsNull(String members) {
+  void aNullableSubschemaAcceptsNull(String members) {
     String schema = "{'items':{'nullable':true," + members + "},'$defs':{'text':{'type':'string'}}}";
     assertThat(violations(schema, "['a',null]")).isEmpty();
     assertThat(violations(schema, "[null,1]")).extracting(Violation::path).containsOnly("/1");
     assertThat(violations(schema.replace("true", "false"), "[null]")).isNotEmpty();
-    assertThat(violations(MetadataLevel.KAFKA_PROTOCOL, schema, "[null]")).isNotEmpty();
   }
 
   @Test
-  void nullableNeverRejectsAValueThatTheSchemaAcceptedAtLevel3() {
+  void nullableNeverRejectsAValueThatMatchesWithoutIt() {
     String text = "{'type':'string','nullable':true}";
     for (String schema : List.of("{'oneOf':[" + text + ",{'type':'null'}]}", "{'not':" + text + "}")) {
-      assertThat(violations(MetadataLevel.KAFKA_PROTOCOL, schema, "null")).isEmpty();
       assertThat(violations(schema, "null")).isEmpty();
     }
   }

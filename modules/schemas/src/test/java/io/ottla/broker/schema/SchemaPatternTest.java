@@ -6,7 +6,6 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.fasterxml.jackson.databind.node.TextNode;
 import io.ottla.common.memory.HeldMemory;
-import io.ottla.common.metadata.MetadataLevel;
 import java.util.List;
 import java.util.Random;
 import java.util.regex.Pattern;
@@ -20,7 +19,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 class SchemaPatternTest {
   private static boolean matches(CompiledSchema schema, String text) {
     return schema.violations(UTF_8.encode(TextNode.valueOf(text).toString()), List.of(),
-        new Budget(HeldMemory.unlimited()), MetadataLevel.RELEASE_0_3).isEmpty();
+        new Budget(HeldMemory.unlimited())).isEmpty();
   }
 
   private static CompiledSchema schema(String pattern) {

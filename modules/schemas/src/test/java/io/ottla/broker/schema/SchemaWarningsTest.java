@@ -3,7 +3,6 @@ package io.ottla.broker.schema;
 import static io.ottla.broker.schema.TestSchemas.json;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.ottla.common.metadata.MetadataLevel;
 import java.util.List;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -11,7 +10,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 class SchemaWarningsTest {
   private static List<String> warnings(String schema) {
-    return CompiledSchema.of(json(schema)).warnings(MetadataLevel.RELEASE_0_3);
+    return CompiledSchema.of(json(schema)).warnings();
   }
 
   @ParameterizedTest

@@ -37,18 +37,14 @@ public final class TestSchemas {
   public static TopicImage topic(String schema) {
     MetadataLog log = MetadataLog.withBrokers(1);
     UUID id = log.create("t", 1, 1);
-    log.add(new FeatureLevel(MetadataLevel.FEATURE, MetadataLevel.KAFKA_PROTOCOL),
+    log.add(new FeatureLevel(MetadataLevel.FEATURE, MetadataLevel.RELEASE_0_4),
         new SchemaRecord(id, 1, json(schema)));
     return log.image().topic(id).orElseThrow();
   }
 
   static List<Violation> violations(String schema, String value, Header... headers) {
-    return violations(MetadataLevel.RELEASE_0_3, schema, value, headers);
-  }
-
-  static List<Violation> violations(int level, String schema, String value, Header... headers) {
     return CompiledSchema.of(json(schema)).violations(UTF_8.encode(json(value)), List.of(headers),
-        new Budget(HeldMemory.unlimited()), level);
+        new Budget(HeldMemory.unlimited()));
   }
 
   /** Returns a union of event types as generators write it, with the tag as the last property. */

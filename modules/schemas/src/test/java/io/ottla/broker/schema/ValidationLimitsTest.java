@@ -13,7 +13,6 @@ import io.ottla.common.error.OttlaException;
 import io.ottla.common.memory.HeldMemory;
 import io.ottla.common.memory.MemoryBudget;
 import io.ottla.common.memory.MemoryUse;
-import io.ottla.common.metadata.MetadataLevel;
 import io.ottla.common.metadata.TopicImage;
 import java.util.List;
 import java.util.concurrent.FutureTask;
@@ -144,7 +143,7 @@ class ValidationLimitsTest {
   @Test
   void theCacheEvictsSchemasBeyondItsSize() {
     HeapAccount account = HeapAccount.fixed(5_000);
-    SchemaValidator validator = new SchemaValidator((_, _) -> {}, account, () -> MetadataLevel.RELEASE_0_3);
+    SchemaValidator validator = new SchemaValidator((_, _) -> {}, account);
     for (int i = 0; i < 30; i++) {
       assertThat(validator.open(HeldMemory.unlimited()).violations(topic("{'const':" + i % 20 + "}"),
           UTF_8.encode("" + i % 20), List.of())).isEmpty();

@@ -7,7 +7,6 @@ import io.ottla.broker.security.AuditedChanges;
 import io.ottla.common.error.ErrorCode;
 import io.ottla.common.id.TopicIdPartition;
 import io.ottla.common.metadata.MetadataImage;
-import io.ottla.common.metadata.MetadataLevel;
 import io.ottla.common.metadata.PartitionState;
 import io.ottla.common.metadata.TopicImage;
 import io.ottla.common.metadata.remote.BucketIdentity;
@@ -40,7 +39,7 @@ public final class StorageAdmin {
 
   /** @param topicName the topic to report, or null for all that are not internal */
   public StorageOverview status(@Nullable String topicName) {
-    require(AclOperation.DESCRIBE);
+    cluster.requireOnCluster(AclOperation.DESCRIBE);
     TopicImage selected = topicName == null ? null : cluster.topic(topicName);
     MetadataImage image = cluster.visibleImage();
     List<StorageOverview.Broker> brokers = query(image, selected == null ? null : selected.id());
@@ -99,7 +98,7 @@ public final class StorageAdmin {
 
   /** Uploads the stable records of all partitions and then a checkpoint, or throws REMOTE_STORAGE_UNAVAILABLE. */
   public void sync(Duration timeout) {
-    require(AclOperation.ALTER);
+    cluster.requireOnCluster(AclOperation.ALTER);
     cluster.requireLatest();
     if (cluster.image().brokers().values().stream().noneMatch(BucketIdentity::hasBucket)) {
       throw ErrorCode.INVALID_CONFIG.exception(BucketIdentity.problem(cluster.image()).orElse("There is no bucket."));
@@ -108,10 +107,5 @@ public final class StorageAdmin {
       new StorageSync(cluster, nodes, clock, timeout).run();
       return true;
     });
-  }
-
-  private void require(AclOperation operation) {
-    cluster.requireOnCluster(operation);
-    cluster.requireLevel(MetadataLevel.RELEASE_0_3, "Tiered storage");
   }
 }

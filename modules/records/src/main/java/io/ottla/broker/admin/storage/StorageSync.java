@@ -5,7 +5,6 @@ import io.ottla.broker.admin.monitor.NodeQueries;
 import io.ottla.common.error.ErrorCode;
 import io.ottla.common.metadata.BrokerRegistration;
 import io.ottla.common.metadata.MetadataImage;
-import io.ottla.common.metadata.MetadataLevel;
 import io.ottla.common.metadata.PartitionState;
 import io.ottla.common.metadata.remote.BucketIdentity;
 import io.ottla.common.time.MonotonicClock;
@@ -43,11 +42,9 @@ final class StorageSync {
   }
 
   void run() {
-    if (cluster.image().level() >= MetadataLevel.RELEASE_0_4) {
-      // While producers run, the uploads cover only positions that were read before them. The last checkpoint reports
-      // a failure that persists.
-      checkpoint(Math.clamp((deadlineMs - clock.millis()) / 2, 1, LEAST_TIMEOUT_MS));
-    }
+    // While producers run, the uploads cover only positions that were read before them. The last checkpoint reports a
+    // failure that persists.
+    checkpoint(Math.clamp((deadlineMs - clock.millis()) / 2, 1, LEAST_TIMEOUT_MS));
     List<String> failures = uploadRecords();
     // A checkpoint is useful even if one partition has failed.
     failures.addAll(checkpoint(Math.max(LEAST_TIMEOUT_MS, deadlineMs - clock.millis())));

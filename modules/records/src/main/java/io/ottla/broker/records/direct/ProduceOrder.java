@@ -7,9 +7,7 @@ import io.ottla.broker.runtime.BrokerView;
 import io.ottla.common.error.ErrorCode;
 import io.ottla.common.error.OttlaException;
 import io.ottla.common.error.Outcome;
-import io.ottla.common.metadata.MetadataLevel;
 import io.ottla.common.metadata.PartitionState;
-import io.ottla.common.metadata.settings.ClusterConfigs;
 import io.ottla.common.time.MonotonicClock;
 
 /**
@@ -58,7 +56,7 @@ final class ProduceOrder {
       this.options = options;
       this.idempotent = batch.producer() != null;
       // Even a failed append can change the header of the batch.
-      this.recognizable = connection.hasRecognizableRetries(batch.batch()) || (!idempotent && ordersUnnamedClient());
+      this.recognizable = connection.hasRecognizableRetries(batch.batch());
       this.oldest = retries.onArrival(batch);
       this.position = isRetriedWithoutSequence() ? rejected.position(batch) : Position.CLEAR;
     }
@@ -162,13 +160,6 @@ final class ProduceOrder {
   /** Must be called once for every batch, in the order of arrival, after the previous turn has ended. */
   Turn next(PartitionBatch batch, DirectPartition.AppendOptions options) {
     return new Turn(batch, options);
-  }
-
-  /** Old releases of kafka-python and librdkafka cannot be identified if their client id is not the default. */
-  private boolean ordersUnnamedClient() {
-    var image = view.image();
-    return !connection.hasLibraryName() && (image.level() < MetadataLevel.RELEASE_0_4
-        || Boolean.parseBoolean(image.clusterSetting(ClusterConfigs.UNNAMED_RETRY_ORDER)));
   }
 
   private static OttlaException outOfOrder(String reason) {

@@ -7,7 +7,6 @@ import io.ottla.broker.records.typed.SelectedSchema;
 import io.ottla.common.error.ErrorCode;
 import io.ottla.common.metadata.KeyFence;
 import io.ottla.common.metadata.MetadataImage;
-import io.ottla.common.metadata.MetadataLevel;
 import io.ottla.common.metadata.TopicImage;
 import io.ottla.common.metadata.registry.RegistryImage;
 import io.ottla.common.metadata.registry.SubjectVersion;
@@ -43,10 +42,9 @@ public final class MovableKeys {
     this.records = ProducerRecords.of(command.records());
   }
 
-  /** Returns null if the request has no such keys, or the cluster cannot encode keys yet. */
-  public static @Nullable MovableKeys of(ProduceCommand command, MetadataImage image) {
-    if (command.guard() == null || !(command.guard().identity() instanceof ProduceGuard.IdempotencyKey key)
-        || image.level() < MetadataLevel.RELEASE_0_3) {
+  /** Returns null if the request has no such keys. */
+  public static @Nullable MovableKeys of(ProduceCommand command) {
+    if (command.guard() == null || !(command.guard().identity() instanceof ProduceGuard.IdempotencyKey key)) {
       return null;
     }
     MovableKeys keys = new MovableKeys(command, key);

@@ -199,7 +199,7 @@ public final class SchemaSelector {
   private static OttlaException forProduce(OttlaException e) {
     ErrorCode code = switch (e.code()) {
       case INVALID_SCHEMA, INVALID_REGISTRY_SCHEMA, SCHEMA_TOO_LARGE -> ErrorCode.INVALID_RECORD_SCHEMA;
-      case NOT_AUTHORIZED, AUTHENTICATION_FAILED, UNSUPPORTED_LEVEL, INTERNAL, BUSY, THROTTLED -> e.code();
+      case NOT_AUTHORIZED, AUTHENTICATION_FAILED, INTERNAL, BUSY, THROTTLED -> e.code();
       default -> e.code().retriable() || e.code().outcome() != Outcome.REFUSED ? ErrorCode.CONTROLLER_NOT_AVAILABLE
           : ErrorCode.RECORD_SCHEMA_UNAVAILABLE;
     };

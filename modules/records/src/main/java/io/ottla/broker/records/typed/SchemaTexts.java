@@ -9,7 +9,6 @@ import io.ottla.broker.registry.Submission;
 import io.ottla.broker.registry.format.ParsedSchema;
 import io.ottla.common.error.ErrorCode;
 import io.ottla.common.error.OttlaException;
-import io.ottla.common.metadata.MetadataLevel;
 import io.ottla.common.metadata.registry.RegistryImage;
 import io.ottla.common.metadata.registry.RegistryMode;
 import io.ottla.common.metadata.registry.SchemaType;
@@ -39,21 +38,19 @@ final class SchemaTexts {
    */
   @Nullable
   SubjectSchema find(String subject, Text text) {
-    if (schemas.metadata().level() >= MetadataLevel.RELEASE_0_3) {
-      Submission submission = Submission.of(text.type(), text.text());
-      try {
-        RegisteredVersion found = registry.lookUp(subject, submission, false);
-        return new SubjectSchema(subject, found.version().version(), schemas.resolve(found.schema()));
-      } catch (OttlaException e) {
-        if (e.code() != ErrorCode.SUBJECT_NOT_FOUND && e.code() != ErrorCode.SCHEMA_ID_NOT_FOUND) {
-          throw e;
-        }
+    Submission submission = Submission.of(text.type(), text.text());
+    try {
+      RegisteredVersion found = registry.lookUp(subject, submission, false);
+      return new SubjectSchema(subject, found.version().version(), schemas.resolve(found.schema()));
+    } catch (OttlaException e) {
+      if (e.code() != ErrorCode.SUBJECT_NOT_FOUND && e.code() != ErrorCode.SCHEMA_ID_NOT_FOUND) {
+        throw e;
       }
-      client.requireWritable(subject);
-      if (schemas.image().effectiveMode(subject) == RegistryMode.READWRITE
-          && registry.check(subject, submission).isEmpty()) {
-        return null;
-      }
+    }
+    client.requireWritable(subject);
+    if (schemas.image().effectiveMode(subject) == RegistryMode.READWRITE
+        && registry.check(subject, submission).isEmpty()) {
+      return null;
     }
     return register(subject, text); // fails, unless the cause has just been removed
   }

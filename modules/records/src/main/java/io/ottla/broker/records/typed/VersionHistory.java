@@ -5,8 +5,6 @@ import io.ottla.broker.registry.ResolvedSchema;
 import io.ottla.broker.registry.SubjectSchema;
 import io.ottla.broker.registry.format.InvalidPayloadException;
 import io.ottla.common.error.OttlaException;
-import io.ottla.common.metadata.MetadataImage;
-import io.ottla.common.metadata.MetadataLevel;
 import io.ottla.common.metadata.registry.SchemaType;
 import io.ottla.common.metadata.registry.SubjectVersion;
 import io.ottla.common.metadata.settings.ClusterConfigs;
@@ -80,13 +78,11 @@ final class VersionHistory {
   }
 
   /**
-   * Below metadata level 5, the default is the first message of the latest live version. Producers can rely on that,
-   * so the newest version from that time keeps deciding. Returns 0 if there is none.
+   * Up to the id {@link ClusterConfigs#FIRST_MESSAGE_MAX_ID}, the default is the first message of the latest live
+   * version. Producers can rely on that, so the newest such version keeps deciding. Returns 0 if there is none.
    */
   private int firstDecidingVersion(NavigableMap<Integer, SubjectVersion> versions) {
-    MetadataImage image = schemas.metadata();
-    int maxId = image.level() < MetadataLevel.RELEASE_0_4 ? Integer.MAX_VALUE
-        : Integer.parseInt(image.clusterSetting(ClusterConfigs.FIRST_MESSAGE_MAX_ID));
+    int maxId = Integer.parseInt(schemas.metadata().clusterSetting(ClusterConfigs.FIRST_MESSAGE_MAX_ID));
     if (maxId == 0) {
       return 0;
     }

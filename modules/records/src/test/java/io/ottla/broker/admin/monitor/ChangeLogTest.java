@@ -123,7 +123,7 @@ class ChangeLogTest {
 
   @Test
   void addedPartitionsAreReportedOnceForEachOrderedQueue() {
-    apply(List.of(new MetadataRecord.FeatureLevel(MetadataLevel.FEATURE, MetadataLevel.RELEASE_0_3)));
+    apply(List.of(new MetadataRecord.FeatureLevel(MetadataLevel.FEATURE, MetadataLevel.RELEASE_0_4)));
     apply(creation(TOPIC, "t", 1));
     for (String name : List.of("ordered", "plain")) {
       QueueSettings settings = new QueueSettings(1_000, 1, List.of(), null, 1).withOrdering(name.equals("ordered"));

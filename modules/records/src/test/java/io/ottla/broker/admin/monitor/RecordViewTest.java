@@ -62,7 +62,7 @@ class RecordViewTest {
       new MetadataRecord.ConfigRecord(ConfigResource.topic("t"), "retention.ms", "1"),
       new MetadataRecord.SchemaRecord(TOPIC, 1, SECRET), QUEUE, new MetadataRecord.RemoveQueue("q"),
       new MetadataRecord.RemoveTopic(TOPIC), new MetadataRecord.ProducerIds(1, 1, 1_000),
-      new MetadataRecord.FeatureLevel(MetadataLevel.FEATURE, 3),
+      new MetadataRecord.FeatureLevel(MetadataLevel.FEATURE, MetadataLevel.RELEASE_0_4),
       new MetadataRecord.UserRecord(new User("u", SECRET, true)),
       new MetadataRecord.RemoveUser("u"),
       new MetadataRecord.ApiKeyRecord(new ApiKey("k", "u", SECRET, SECRET, 0, ApiKey.NEVER)),

@@ -101,7 +101,7 @@ class DecodedPageTest {
     List<UUID> directories = List.of(new UUID(1, 1));
     view.change(List.of(new MetadataRecord.RegisterBroker(1, new UUID(0, 1), directories, List.of(), null,
         new TreeMap<>()), MetadataRecord.BrokerChange.unfence(1, 1),
-        new MetadataRecord.FeatureLevel(MetadataLevel.FEATURE, MetadataLevel.RELEASE_0_3)));
+        new MetadataRecord.FeatureLevel(MetadataLevel.FEATURE, MetadataLevel.RELEASE_0_4)));
     for (String name : List.of(TYPED, UNTYPED)) {
       UUID id = UUID.nameUUIDFromBytes(name.getBytes(UTF_8));
       view.change(List.of(new MetadataRecord.TopicRecord(id, name),

@@ -16,8 +16,6 @@ import io.ottla.common.error.OttlaException;
 import io.ottla.common.memory.HeldMemory;
 import io.ottla.common.metadata.KeyFence;
 import io.ottla.common.metadata.MetadataImage;
-import io.ottla.common.metadata.MetadataLevel;
-import io.ottla.common.metadata.MetadataRecord;
 import io.ottla.common.metadata.registry.SchemaType;
 import io.ottla.common.metadata.settings.RecordPart;
 import io.ottla.common.metadata.settings.SubjectNameStrategy;
@@ -49,7 +47,6 @@ class TypedRetryTest {
   @BeforeEach
   void start() throws Exception {
     broker = new SingleBroker(root);
-    broker.change(List.of(new MetadataRecord.FeatureLevel(MetadataLevel.FEATURE, MetadataLevel.RELEASE_0_3)));
     broker.recreate(4);
   }
 

@@ -1,6 +1,5 @@
 package io.ottla.broker.registry.format;
 
-import io.ottla.common.metadata.MetadataLevel;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
@@ -24,11 +23,6 @@ public interface ParsedSchema {
 
   default PathLayout layout() {
     return PathLayout.NONE;
-  }
-
-  /** Returns the lowest metadata level at which all brokers can parse the schema. */
-  default int metadataLevel() {
-    return MetadataLevel.RELEASE_0_3;
   }
 
   /** Returns the estimated heap size in bytes. */

@@ -18,7 +18,7 @@ public record PathLayout(String paths, String compiledPaths, String declaredPath
 
   /**
    * Returns whether the sender may use the id of an otherwise equal schema. An ambiguous id also stays with the senders
-   * that got it below metadata level 5, because another id would change the bytes of their keys.
+   * that got it under {@link PathRule#COMPILED}, because another id would change the bytes of their keys.
    */
   public boolean fits(PathLayout stored) {
     return paths.equals(stored.paths) || (stored.ambiguous && compiledPaths.equals(stored.paths));

@@ -8,7 +8,7 @@ package io.ottla.broker.registry.format;
  * storage, and need not be stored itself. A descriptor keeps its own numbering under every rule.
  */
 public enum PathRule {
-  /** Counts as protoc does, and prints every entry type as a map. Registrations below metadata level 5 use it. */
+  /** Counts as protoc does, and prints every entry type as a map. Versions before 0.4 stored this form. */
   COMPILED,
   /** Counts as protoc does, and keeps declared entry types. This rule does not change a stored text. */
   STORED,

@@ -18,7 +18,6 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.EnumSource;
 
 /** The broker does not wait for the retries of a producer such as kafkajs, whose attempts all differ. */
@@ -70,18 +69,12 @@ class UnrecognizableRetriesTest {
     assertThat(broker.values("t")).containsExactly("b");
   }
 
-  @ParameterizedTest
-  @CsvSource({"false, NOT_LEADER_OR_FOLLOWER", "true, NONE"})
-  void anUpgradedClusterAwaitsTheRetryOfAClientWithoutALibraryName(boolean hasName, Errors overtaking) {
+  @Test
+  void aStoredValueOfTheRemovedSettingForUnnamedClientsIsIgnored() {
     broker.metadata
         .add(new MetadataRecord.ConfigRecord(ConfigResource.CLUSTER, "unnamed.client.retry.order.enable", "true"));
-    client.hasLibraryName = hasName;
     Outage.TOO_FEW_REPLICAS.begin(broker, "t");
-    var rejected = send("t", "a");
-    assertThat(rejected.isDone()).isEqualTo(hasName);
-    assertThat(await(rejected)).isEqualTo(NOT_ENOUGH_REPLICAS);
-    Outage.TOO_FEW_REPLICAS.end(broker, "t");
-    assertThat(await(send("t", "b"))).isEqualTo(overtaking);
+    assertThat(send("t", "a")).isCompletedWithValue(NOT_ENOUGH_REPLICAS);
   }
 
   @Test

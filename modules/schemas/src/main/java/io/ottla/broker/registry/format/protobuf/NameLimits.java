@@ -7,7 +7,6 @@ import com.google.protobuf.DescriptorProtos.FileDescriptorProto;
 import com.google.protobuf.DescriptorProtos.ServiceDescriptorProto;
 import io.ottla.broker.registry.format.InvalidSchemaException;
 import io.ottla.broker.registry.format.SchemaText;
-import java.util.Arrays;
 import java.util.List;
 import java.util.regex.Pattern;
 
@@ -63,11 +62,6 @@ final class NameLimits {
       type.getValueList().forEach(value -> declare(inner, value.getName()));
     }
     extensions.forEach(extension -> declare(scope, extension.getName()));
-  }
-
-  /** Returns whether protoc accepts the name of a package. */
-  static boolean isStandardPackage(String name) {
-    return name.isEmpty() || Arrays.stream(name.split("\\.", -1)).allMatch(IDENTIFIER.asMatchPredicate());
   }
 
   private String declare(String scope, String name) {

@@ -10,7 +10,6 @@ import io.ottla.broker.registry.format.PathLayout;
 import io.ottla.broker.registry.format.PayloadCodec;
 import io.ottla.broker.registry.format.protobuf.TextPrinter.Entries;
 import io.ottla.broker.registry.format.protobuf.codec.MessageTypes;
-import io.ottla.common.metadata.MetadataLevel;
 import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -76,11 +75,6 @@ final class ProtobufSchema implements ParsedSchema {
   @Override
   public String serializedText() {
     return serializedText;
-  }
-
-  @Override
-  public int metadataLevel() {
-    return NameLimits.isStandardPackage(file.getPackage()) ? MetadataLevel.RELEASE_0_3 : MetadataLevel.RELEASE_0_4;
   }
 
   @Override
