@@ -1,7 +1,8 @@
 # shellcheck shell=bash
-# .ci/run sources this file. Each function installs the missing tools of some stages.
+# .ci/run sources this file. Each function installs the missing tools of some stages. The machine must have
+# JDK 25, Maven 3.10 and Node.js 26; the POM and each package.json check their versions.
 work=$PWD/.ottla/ci
-PATH=$work/node/bin:$PATH:$work/tools/bin:$work/seaweedfs/bin:$work/minio/bin:$work/kubectl/bin
+PATH=$PATH:$work/tools/bin:$work/seaweedfs/bin:$work/minio/bin:$work/kubectl/bin
 # A test fails instead of being skipped if a program is missing.
 export REQUIRE_TOOLS=1 AWS_EC2_METADATA_DISABLED=true
 
@@ -28,36 +29,14 @@ conda_install() {
   micromamba create -q -y -p "$work/$1" -c conda-forge "$2"
 }
 
-find_jdk() {
-  local home
-  for home in "${JAVA_HOME:-/nonexistent}" /usr/lib/jvm/* /usr/java/* /opt/java/*; do
-    if grep -Eqs '^JAVA_VERSION="(2[5-9]|[3-9][0-9])' "$home/release"; then
-      export JAVA_HOME=$home
-      return
-    fi
-  done
-  return 1
-}
-
-# Maven itself must run on JDK 25 to distribute test classes over several JVMs.
-need_maven() {
-  need mvn maven
-  find_jdk || { apt_install openjdk-25-jdk-headless && find_jdk; } ||
-    { say "no JDK 25 or newer is in JAVA_HOME or under /usr/lib/jvm; install one, such as Temurin 25" && return 1; }
-}
-
-need_node() {
-  need npm
-  printf '20.19.0\n%s\n' "$(node -p process.versions.node)" | sort -CV || conda_install node nodejs=22
-  hash -r
+need_node_packages() {
   (cd cluster-tests/console && npm ci --ignore-scripts --no-audit --no-fund)
 }
 
 # Installs the programs that the tests run.
 need_test_programs() {
   local program
-  need_maven
-  for program in prometheus curl jq openssl python3 npm chromium; do need $program; done
+  for program in prometheus curl jq openssl python3 chromium; do need $program; done
   need prlimit util-linux
   need systemd-analyze systemd
   command -v weed >/dev/null || conda_install seaweedfs seaweedfs

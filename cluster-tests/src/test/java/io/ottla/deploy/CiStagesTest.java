@@ -7,10 +7,10 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
-import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
@@ -28,15 +28,10 @@ class CiStagesTest {
   @BeforeAll
   static void readTests() throws IOException {
     TESTS.addAll(DeclaredTests.in(Modules.sources("src/test")));
-    STAGE_TAGS.addAll(table(".ci/suites").keySet());
+    String suites = Pattern.compile("(?m)^suites=\\((.*)\\)$").matcher(Files.readString(Script.ROOT.resolve(".ci/run")))
+        .results().findFirst().orElseThrow().group(1);
+    STAGE_TAGS.addAll(List.of(suites.split(" ")));
     STAGE_TAGS.remove("simulations");
-  }
-
-  private static Map<String, List<String>> table(String file) throws IOException {
-    Map<String, List<String>> rows = new LinkedHashMap<>();
-    Files.readAllLines(Script.ROOT.resolve(file)).stream().filter(line -> !line.startsWith("#"))
-        .map(line -> List.of(line.split(" +"))).forEach(row -> rows.put(row.getFirst(), row.subList(1, row.size())));
-    return rows;
   }
 
   /** Returns the one stage or suite that runs the test, or {@code none}. */
@@ -82,14 +77,6 @@ class CiStagesTest {
   void mavenLeavesOutExactlyTheTagsThatHaveAStage() throws IOException {
     assertThat(Modules.pomOf(".")).contains("<slow.tags>" + String.join(" | ", STAGE_TAGS) + "</slow.tags>");
     assertThat(TESTS.stream().flatMap(test -> test.tags().stream()).distinct()).containsAll(STAGE_TAGS);
-  }
-
-  @Test
-  void everySuiteHasARecordAndCoversPathsThatExist() throws IOException {
-    Map<String, List<String>> suites = table(".ci/suites");
-
-    assertThat(table(".ci/passed").keySet()).containsAll(suites.keySet());
-    assertThat(suites.values().stream().flatMap(List::stream).map(Script.ROOT::resolve)).allMatch(Files::exists);
   }
 
   @ParameterizedTest
