@@ -24,11 +24,11 @@ RUN apt-mark showmanual | xargs apt-mark auto >/dev/null && apt-mark manual ca-c
     && rm -rf /usr/share/man/* && find /usr/share/doc ! -type d ! -name copyright ! -xtype d -delete
 
 # Removes the image's scripts from the sources, so that a change to a script does not repeat the Maven build.
-FROM maven:3.9-eclipse-temurin-25 AS sources
+FROM maven:3.10-eclipse-temurin-25 AS sources
 COPY . /src
 RUN rm -r /src/docker
 
-FROM maven:3.9-eclipse-temurin-25 AS build
+FROM maven:3.10-eclipse-temurin-25 AS build
 WORKDIR /src
 COPY --from=sources /src .
 RUN mvn -B -q -Dmaven.test.skip=true package -pl controller-service,broker-service,standalone,cli -am

@@ -98,7 +98,6 @@
     <error-prone.version>2.52.0</error-prone.version>
     <nullaway.version>0.14.4</nullaway.version>
     <formatter.version>2.29.0</formatter.version>
-    <toolchains-plugin.version>3.3.0</toolchains-plugin.version>
     <enforcer-plugin.version>3.7.0</enforcer-plugin.version>
 
     <formatter.config>${maven.multiModuleProjectDirectory}/.mvn/eclipse-formatter.xml</formatter.config>
@@ -110,8 +109,6 @@
     <!-- Whether integration tests create the nodes' AOT caches, which pays off only when many nodes start. -->
     <ottla.cluster.aot>false</ottla.cluster.aot>
     <java.lints>-Xlint:all,-processing,-serial,-classfile,-this-escape</java.lints>
-    <!-- A regular expression for the source directories that Error Prone and NullAway skip. -->
-    <lint.skipped>none</lint.skipped>
     <argLine/>
     <!-- Most test runs are too short to benefit from the optimising JIT compiler. -->
     <test.compiler.level>1</test.compiler.level>
@@ -264,12 +261,6 @@
             <release>25</release>
             <parameters>true</parameters>
             <showWarnings>true</showWarnings>
-            <compilerArgs>
-              <!-- If Maven runs on an older JDK, javac runs in its own JVM, and is too short to benefit from the
-                   optimising JIT compiler. -->
-              <arg>-J-XX:TieredStopAtLevel=1</arg>
-              <arg>-J-XX:+UseSerialGC</arg>
-            </compilerArgs>
           </configuration>
         </plugin>
         <plugin>
@@ -305,9 +296,9 @@
           <configuration>
             <configFile>${formatter.config}</configFile>
             <lineEnding>LF</lineEnding>
-            <compilerSource>24</compilerSource>
-            <compilerCompliance>24</compilerCompliance>
-            <compilerTargetPlatform>24</compilerTargetPlatform>
+            <compilerSource>25</compilerSource>
+            <compilerCompliance>25</compilerCompliance>
+            <compilerTargetPlatform>25</compilerTargetPlatform>
             <skipHtmlFormatting>true</skipHtmlFormatting>
             <skipXmlFormatting>true</skipXmlFormatting>
             <skipJsonFormatting>true</skipJsonFormatting>
@@ -324,72 +315,25 @@
     </pluginManagement>
     <plugins>
       <plugin>
-        <!-- This rule reports a missing JDK in one line, whereas the error of the toolchains plugin refers to
-             toolchains.xml. The rule searches the same locations, so it fails only if that plugin would also fail. -->
         <groupId>org.apache.maven.plugins</groupId>
         <artifactId>maven-enforcer-plugin</artifactId>
         <version>${enforcer-plugin.version}</version>
-        <inherited>false</inherited>
         <executions>
           <execution>
-            <id>jdk</id>
-            <phase>validate</phase>
+            <id>toolchain</id>
             <goals><goal>enforce</goal></goals>
             <configuration>
               <rules>
-                <evaluateBeanshell>
-                  <message>A JDK 25 or newer is needed and none was found in JAVA_HOME, in Maven's own Java installation or under /usr/lib/jvm: install one (for instance Temurin 25) or set JAVA_HOME.</message>
-                  <condition><![CDATA[
-                    boolean isNew(home) {
-                      release = new java.io.File(home, "release");
-                      if (!new java.io.File(home, "bin").isDirectory() || !release.canRead()) return false;
-                      properties = new java.util.Properties();
-                      in = new java.io.FileInputStream(release);
-                      try { properties.load(in); } finally { in.close(); }
-                      version = properties.getProperty("JAVA_VERSION", "0").replaceAll("[^0-9.]", "");
-                      digits = version.split("[.]")[0];
-                      return digits.length() > 0 && Integer.parseInt(digits) >= 25;
-                    }
-                    boolean found() {
-                      user = System.getProperty("user.home");
-                      if (new java.io.File(user, ".m2/toolchains.xml").exists()) return true;
-                      if (isNew(System.getProperty("java.home"))) return true;
-                      entries = System.getenv().entrySet().iterator();
-                      while (entries.hasNext()) {
-                        entry = entries.next();
-                        if (entry.getKey().matches("JAVA[0-9]*_HOME.*") && isNew(entry.getValue())) return true;
-                      }
-                      roots = new String[] {"/usr/lib/jvm", "/usr/java", "/usr/jdk", "/opt", "/opt/java", "/Library/Java/JavaVirtualMachines",
-                        user + "/.sdkman/candidates/java", user + "/.jdks", user + "/.m2/jdks", user + "/.gradle/jdks", user + "/.jenv/versions",
-                        user + "/.jbang/cache/jdks", user + "/.asdf/installs/java"};
-                      for (i = 0; i < roots.length; i++) {
-                        children = new java.io.File(roots[i]).listFiles();
-                        if (children == null) continue;
-                        for (j = 0; j < children.length; j++) {
-                          if (isNew(children[j].getPath()) || isNew(children[j].getPath() + "/Contents/Home")) return true;
-                        }
-                      }
-                      return false;
-                    }
-                    found()
-                  ]]></condition>
-                </evaluateBeanshell>
+                <requireJavaVersion>
+                  <version>[25,)</version>
+                  <message>Ottla needs JDK 25 or newer, but Maven runs on Java ${java.specification.version}. Set JAVA_HOME to a newer JDK.</message>
+                </requireJavaVersion>
+                <requireMavenVersion>
+                  <version>[3.10,)</version>
+                  <message>Ottla needs Maven 3.10 or newer, but this is Maven ${maven.version}.</message>
+                </requireMavenVersion>
               </rules>
             </configuration>
-          </execution>
-        </executions>
-      </plugin>
-      <plugin>
-        <!-- This plugin is not marked as thread-safe, but it first runs alone, in this parent POM, and later only reads
-             its cache. .mvn/jvm.config turns off the warning that a parallel build would print for every module. -->
-        <groupId>org.apache.maven.plugins</groupId>
-        <artifactId>maven-toolchains-plugin</artifactId>
-        <version>${toolchains-plugin.version}</version>
-        <executions>
-          <execution>
-            <phase>validate</phase>
-            <goals><goal>select-jdk-toolchain</goal></goals>
-            <configuration><version>[25,)</version></configuration>
           </execution>
         </executions>
       </plugin>
@@ -449,10 +393,10 @@
           <plugin>
             <groupId>org.apache.maven.plugins</groupId>
             <artifactId>maven-enforcer-plugin</artifactId>
-            <inherited>false</inherited>
             <executions>
               <execution>
                 <id>checked-module</id>
+                <inherited>false</inherited>
                 <goals><goal>enforce</goal></goals>
                 <configuration>
                   <rules>
@@ -497,15 +441,14 @@
               <groupId>org.apache.maven.plugins</groupId>
               <artifactId>maven-compiler-plugin</artifactId>
               <configuration>
-                <compilerArgs combine.children="append">
+                <!-- Error Prone needs the internal packages of javac, which .mvn/jvm.config exports. -->
+                <compilerArgs>
                   <arg>-XDcompilePolicy=simple</arg>
                   <arg>--should-stop=ifError=FLOW</arg>
                   <arg>${java.lints}</arg>
                   <arg>-Werror</arg>
                   <arg>-XDaddTypeAnnotationsToSymbol=true</arg>
-                  <arg>-Xplugin:ErrorProne -XepExcludedPaths:.*/generated-.*/.*|.*/(${lint.skipped})/[^/]* -XepOpt:NullAway:AnnotatedPackages=io.ottla -XepOpt:NullAway:JSpecifyMode=true -XepOpt:NullAway:HandleTestAssertionLibraries=true -XepOpt:NullAway:ExcludedFieldAnnotations=org.junit.jupiter.api.io.TempDir -Xep:NullAway:ERROR -Xep:RemoveUnusedImports:WARN -Xep:UnusedVariable:OFF -Xep:MissingSummary:OFF -Xep:InvalidBlockTag:OFF -Xep:EqualsGetClass:OFF -Xep:StringSplitter:OFF -Xep:FutureReturnValueIgnored:OFF -Xep:CanIgnoreReturnValueSuggester:OFF -Xep:ArrayRecordComponent:OFF -Xep:StringConcatToTextBlock:OFF -Xep:EffectivelyPrivate:OFF -Xep:AvoidCommonTypeNames:OFF -Xep:LongDoubleConversion:OFF -Xep:StatementSwitchToExpressionSwitch:OFF -Xep:ThreadPriorityCheck:OFF</arg>
-                  <!-- Error Prone needs the internal packages of javac that this file exports. -->
-                  <arg>-J-XX:VMOptionsFile=${maven.multiModuleProjectDirectory}/.mvn/jvm.config</arg>
+                  <arg>-Xplugin:ErrorProne -XepExcludedPaths:.*/generated-.*/.* -XepOpt:NullAway:AnnotatedPackages=io.ottla -XepOpt:NullAway:JSpecifyMode=true -XepOpt:NullAway:HandleTestAssertionLibraries=true -XepOpt:NullAway:ExcludedFieldAnnotations=org.junit.jupiter.api.io.TempDir -Xep:NullAway:ERROR -Xep:RemoveUnusedImports:WARN -Xep:UnusedVariable:OFF -Xep:MissingSummary:OFF -Xep:InvalidBlockTag:OFF -Xep:EqualsGetClass:OFF -Xep:StringSplitter:OFF -Xep:FutureReturnValueIgnored:OFF -Xep:CanIgnoreReturnValueSuggester:OFF -Xep:ArrayRecordComponent:OFF -Xep:StringConcatToTextBlock:OFF -Xep:EffectivelyPrivate:OFF -Xep:AvoidCommonTypeNames:OFF -Xep:LongDoubleConversion:OFF -Xep:StatementSwitchToExpressionSwitch:OFF -Xep:ThreadPriorityCheck:OFF</arg>
                 </compilerArgs>
                 <annotationProcessorPaths>
                   <path><groupId>com.google.errorprone</groupId><artifactId>error_prone_core</artifactId><version>${error-prone.version}</version></path>

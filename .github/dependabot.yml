@@ -22,6 +22,6 @@ updates:
     schedule:
       interval: monthly
   - package-ecosystem: github-actions
-    directory: /
+    directories: [/, /.github/actions/*]
     schedule:
       interval: monthly

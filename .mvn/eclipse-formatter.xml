@@ -80,8 +80,8 @@
     <setting id="org.eclipse.jdt.core.formatter.wrap_before_logical_operator" value="true"/>
     <setting id="org.eclipse.jdt.core.formatter.wrap_before_string_concatenation" value="true"/>
     <setting id="org.eclipse.jdt.core.formatter.wrap_outer_expressions_when_nested" value="true"/>
-    <setting id="org.eclipse.jdt.core.compiler.source" value="24"/>
-    <setting id="org.eclipse.jdt.core.compiler.compliance" value="24"/>
-    <setting id="org.eclipse.jdt.core.compiler.codegen.targetPlatform" value="24"/>
+    <setting id="org.eclipse.jdt.core.compiler.source" value="25"/>
+    <setting id="org.eclipse.jdt.core.compiler.compliance" value="25"/>
+    <setting id="org.eclipse.jdt.core.compiler.codegen.targetPlatform" value="25"/>
   </profile>
 </profiles>

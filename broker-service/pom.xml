@@ -13,6 +13,8 @@
   <properties>
     <!-- Without the optimising JIT compiler, password hashing takes minutes. -->
     <test.compiler.level>4</test.compiler.level>
+    <!-- Many tests wait for sockets, so two JVMs run them. -->
+    <forkCount>2</forkCount>
   </properties>
   <dependencies>
     <dependency><groupId>io.ottla</groupId><artifactId>formats</artifactId></dependency>
@@ -54,14 +56,4 @@
       </plugin>
     </plugins>
   </build>
-
-  <profiles>
-    <profile>
-      <!-- Many tests wait for sockets, so two JVMs run them. Surefire loads the test classes to distribute them, which
-           it cannot do if Maven runs on an older JDK. -->
-      <id>two-test-jvms</id>
-      <activation><jdk>[25,)</jdk></activation>
-      <properties><forkCount>2</forkCount></properties>
-    </profile>
-  </profiles>
 </project>

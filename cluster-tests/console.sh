@@ -1,6 +1,6 @@
 #!/usr/bin/env bash
 # Measures the web console in headless Chromium: the tab's memory during a fast live tail, and the time until the topic
-# list shows its rows. It needs Node.js 20, npm and chromium, and takes a few minutes.
+# list shows its rows. It needs Node.js 26, npm and chromium, and takes a few minutes.
 #   cluster-tests/console.sh [--topics 5000] [--rounds 5] [--rate 20000] [--seconds 60]
 # --topics 0 skips the topic list, and --seconds 0 skips the tail.
 set -euo pipefail

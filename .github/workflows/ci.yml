@@ -45,12 +45,10 @@ jobs:
       - uses: actions/checkout@v5
         with:
           persist-credentials: false
-          # The history selects the suite, and the rolling upgrade builds an earlier commit.
+          # The seeds derive from the history, and the rolling upgrade builds an earlier commit.
           fetch-depth: 0
-      - uses: actions/setup-java@v5
+      - uses: ./.github/actions/toolchain
         with:
-          distribution: temurin
-          java-version: "25"
           cache: maven
       - uses: mamba-org/setup-micromamba@v2
       - run: .ci/run ${{ inputs.all && '--all' || '' }} ${{ matrix.stage }}

@@ -24,10 +24,7 @@ jobs:
       - uses: actions/checkout@v5
         with:
           persist-credentials: false
-      - uses: actions/setup-java@v5
-        with:
-          distribution: temurin
-          java-version: "25"
+      - uses: ./.github/actions/toolchain
       - run: mvn -B package -Psbom -DskipTests -pl distribution -am
       - run: |
           go run github.com/google/osv-scanner/v2/cmd/osv-scanner@latest scan source \

@@ -38,10 +38,7 @@ jobs:
         with:
           persist-credentials: false
       # A release uses no dependency cache, because other workflow runs can write to it.
-      - uses: actions/setup-java@v5
-        with:
-          distribution: temurin
-          java-version: "25"
+      - uses: ./.github/actions/toolchain
       - name: Check that the tag names the project's version
         id: names
         run: |

@@ -2,7 +2,6 @@
 import { spawnSync } from 'node:child_process';
 import { readdirSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { fileURLToPath } from 'node:url';
 import { dataDir, ottla, PASSWORD, v3 } from './kit/cluster.js';
 
 const BASE_PORT = process.env.OTTLA_CONSOLE_BASE_PORT ?? '27400';
@@ -14,7 +13,7 @@ async function up(...options) {
 }
 
 function runTests(name) {
-  const directory = fileURLToPath(new URL(`tests/${name}`, import.meta.url));
+  const directory = join(import.meta.dirname, 'tests', name);
   const files = readdirSync(directory).map((file) => join(directory, file));
   const options = ['--test', '--test-concurrency=1', '--test-reporter=spec', '--test-timeout=600000'];
   if (spawnSync(process.execPath, [...options, ...files], { stdio: 'inherit' }).status !== 0) {

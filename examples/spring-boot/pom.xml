@@ -15,6 +15,7 @@
   <version>1.0-SNAPSHOT</version>
 
   <properties>
+    <java.version>25</java.version>
     <ottla.version>0.4.0</ottla.version>
   </properties>
 
