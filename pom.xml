@@ -11,7 +11,7 @@
 
   <groupId>io.ottla</groupId>
   <artifactId>ottla</artifactId>
-  <version>0.4.0</version>
+  <version>0.5.0-SNAPSHOT</version>
   <packaging>pom</packaging>
   <name>Ottla</name>
   <description>A Kafka-architecture (KRaft) log cluster with a plain HTTP interface.</description>

@@ -16,7 +16,7 @@
 
   <properties>
     <java.version>25</java.version>
-    <ottla.version>0.4.0</ottla.version>
+    <ottla.version>0.5.0-SNAPSHOT</ottla.version>
   </properties>
 
   <dependencies>

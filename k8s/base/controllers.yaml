@@ -45,7 +45,7 @@ spec:
                   matchLabels: {app.kubernetes.io/name: ottla, app.kubernetes.io/component: controller}
       containers:
         - name: controller
-          image: ottla:0.4.0
+          image: ottla:0.5.0-SNAPSHOT
           imagePullPolicy: IfNotPresent
           env:
             - {name: OTTLA_PROCESS_ROLES, value: controller}

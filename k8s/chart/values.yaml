@@ -3,7 +3,7 @@
 # a node name.
 image:
   repository: ottla
-  tag: 0.4.0
+  tag: 0.5.0-SNAPSHOT
   # An image digest (sha256:...). If set, it is used instead of the tag.
   digest: ""
   pullPolicy: IfNotPresent

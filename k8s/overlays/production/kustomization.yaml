@@ -13,7 +13,7 @@ components:
 # Prefer to pin the image by digest: kustomize edit set image ottla=registry.example.com/ottla@sha256:...
 images:
   - name: ottla
-    newTag: 0.4.0
+    newTag: 0.5.0-SNAPSHOT
 patches:
   - path: controllers.yaml
   - path: brokers.yaml
