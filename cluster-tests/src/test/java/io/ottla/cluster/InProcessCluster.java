@@ -27,17 +27,22 @@ import io.ottla.common.http.NodeCredentials;
 import io.ottla.common.http.PeerClient;
 import io.ottla.common.http.PeerResponse;
 import io.ottla.common.id.TopicIdPartition;
+import io.ottla.common.memory.HeldMemory;
 import io.ottla.common.memory.MemoryBudget;
+import io.ottla.common.metadata.Endpoint;
 import io.ottla.common.random.SecureRandomSource;
 import io.ottla.common.stream.StreamLoop;
 import io.ottla.common.time.MonotonicClock;
+import io.ottla.common.wire.WireJson;
 import io.ottla.common.wire.replica.ForwardedMessages.DeleteRecordsRequest;
 import io.ottla.common.wire.replica.ForwardedMessages.DeleteRecordsResponse;
+import io.ottla.common.wire.replica.ReplicaCalls;
 import io.ottla.common.wire.replica.ReplicaStatusResponse;
 import io.ottla.controller.boot.ControllerNode;
 import io.ottla.controller.runtime.RuntimeObserver;
 import java.io.IOException;
 import java.io.UncheckedIOException;
+import java.nio.ByteBuffer;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -204,11 +209,12 @@ final class InProcessCluster implements AutoCloseable {
 
   /** Asks a leader to delete records; the log start offset it has then. */
   long deleteRecords(int id, TopicIdPartition partition, long offset) {
-    try (PeerClient client = new PeerClient("test", "127.0.0.1", Objects.requireNonNull(brokerPorts.get(id)), 1,
-        loops, NodeFaults.OFF, credentials)) {
+    try (StreamLoop streams = new StreamLoop(NodeFaults.OFF, credentials)) {
+      Endpoint leader = new Endpoint(Endpoint.INTERNAL, "127.0.0.1", Objects.requireNonNull(brokerPorts.get(id)));
       DeleteRecordsRequest request = new DeleteRecordsRequest(broker(id).view().clusterId(), partition.topicId(),
           partition.partition(), offset, null);
-      return PeerClient.await(client.postJson("/replica/v1/delete-records", request, Duration.ofSeconds(10)))
+      return PeerClient.await(streams.to(leader).call(ReplicaCalls.DELETE_RECORDS, Duration.ofSeconds(10),
+          HeldMemory.unlimited(), ByteBuffer.wrap(WireJson.write(request))))
           .json(DeleteRecordsResponse.class).logStartOffset();
     } catch (IOException e) {
       throw new UnansweredException("broker " + id + " deleted no records", e);

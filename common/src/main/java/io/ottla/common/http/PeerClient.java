@@ -4,7 +4,6 @@ import io.netty.channel.ChannelOption;
 import io.netty.channel.ConnectTimeoutException;
 import io.ottla.common.fault.CallFaults;
 import io.ottla.common.fault.NodeFaults;
-import io.ottla.common.memory.HeldMemory;
 import io.ottla.common.wire.WireJson;
 import io.ottla.common.wire.broker.RecoveryEpochHeader;
 import io.ottla.formats.security.CallerSession;
@@ -147,22 +146,12 @@ public final class PeerClient implements AutoCloseable {
 
   /** Posts a binary body. The future fails only with a {@link PeerException}. */
   public CompletableFuture<PeerResponse> post(String path, MediaType type, byte[] body, Duration timeout) {
-    return post(path, type, body, timeout, HeldMemory.unlimited());
-  }
-
-  /**
-   * Posts a binary body and charges the response to {@code memory} as it arrives. The future fails only with a
-   * {@link PeerException}, whose cause is an {@link io.ottla.common.error.OttlaException} if there was not enough
-   * memory for the response.
-   */
-  public CompletableFuture<PeerResponse> post(String path, MediaType type, byte[] body, Duration timeout,
-      HeldMemory memory) {
-    return exchange(new Call(HttpMethod.POST, path, type, body), timeout, memory);
+    return exchange(new Call(HttpMethod.POST, path, type, body), timeout);
   }
 
   /** Sends a GET request. The future fails only with a {@link PeerException}. */
   public CompletableFuture<PeerResponse> get(String pathAndQuery, Duration timeout) {
-    return exchange(Call.get(pathAndQuery), timeout, HeldMemory.unlimited());
+    return exchange(Call.get(pathAndQuery), timeout);
   }
 
   /**
@@ -219,13 +208,13 @@ public final class PeerClient implements AutoCloseable {
     }
   }
 
-  private CompletableFuture<PeerResponse> exchange(Call call, Duration timeout, HeldMemory memory) {
+  private CompletableFuture<PeerResponse> exchange(Call call, Duration timeout) {
     SendState sendState = new SendState();
     Mono<PeerResponse> exchange = faulty(sendState, session.send(as -> {
       Optional<Signature> signature = call.sign(as);
       return request(call, signature, sendState).exchangeToMono(
           response -> response.bodyToFlux(DataBuffer.class)
-              .collect(() -> new ResponseBody(response.headers().contentLength().orElse(0), memory), ResponseBody::add)
+              .collect(() -> new ResponseBody(response.headers().contentLength().orElse(0)), ResponseBody::add)
               .map(body -> new PeerResponse(response.statusCode().value(), body.whole()))
               .flatMap(reply -> verified(signature, reply, response.headers().asHttpHeaders())));
     }, PeerResponse::status, sendState::refused)).doOnNext(_ -> respondedNanos = System.nanoTime());
@@ -407,14 +396,11 @@ public final class PeerClient implements AutoCloseable {
   static final class ResponseBody {
     private static final int MIN_BYTES = 256;
 
-    private final HeldMemory memory;
     private byte[] bytes;
     private int length;
 
-    /** Reserves memory for the {@code announced} content length, which is 0 if the length is unknown. */
-    ResponseBody(long announced, HeldMemory memory) {
-      this.memory = memory;
-      memory.add(announced);
+    /** Allocates the {@code announced} content length, which is 0 if the length is unknown. */
+    ResponseBody(long announced) {
       this.bytes = new byte[Math.toIntExact(announced)];
     }
 
@@ -423,7 +409,6 @@ public final class PeerClient implements AutoCloseable {
         int more = piece.readableByteCount();
         if (bytes.length - length < more) {
           int larger = Math.max(Math.addExact(length, more), Math.max(MIN_BYTES, 2 * bytes.length));
-          memory.add((long) larger - bytes.length);
           bytes = Arrays.copyOf(bytes, larger);
         }
         piece.read(bytes, length, more);

@@ -89,11 +89,6 @@ final class ClientConnection implements FrameWriter.Output, StreamLoop.Connectio
     return response;
   }
 
-  /** Returns whether the peer has accepted the HTTP upgrade to the stream protocol. */
-  boolean isOpen() {
-    return key != null;
-  }
-
   boolean acceptsCalls() {
     return calls.acceptsCalls();
   }
@@ -173,7 +168,8 @@ final class ClientConnection implements FrameWriter.Output, StreamLoop.Connectio
       throw new IOException("the peer has another recovery epoch than this broker");
     }
     if (!upgraded) {
-      throw new NoStreamException(response.substring(0, response.indexOf("\r\n")));
+      // A starting broker has no routes yet.
+      throw new IOException("the peer did not upgrade to a stream: " + response.lines().findFirst().orElseThrow());
     }
     acceptsBinary = response.contains("\r\n" + StreamServer.HEADERS + ": " + StreamServer.BINARY + "\r\n");
   }
@@ -302,25 +298,6 @@ final class ClientConnection implements FrameWriter.Output, StreamLoop.Connectio
       }
     } catch (IOException e) {
       // The connection is closed in any case.
-    }
-  }
-
-  /** Thrown when the peer declines the HTTP upgrade, because it predates the stream protocol or is still starting. */
-  static final class NoStreamException extends IOException {
-    private static final long serialVersionUID = 1L;
-
-    NoStreamException(String response) {
-      super("the peer did not upgrade to a stream: " + response);
-    }
-
-    static boolean isCauseOf(Throwable failure) {
-      for (@Nullable
-      Throwable cause = failure; cause != null; cause = cause.getCause()) {
-        if (cause instanceof NoStreamException) {
-          return true;
-        }
-      }
-      return false;
     }
   }
 }

@@ -5,7 +5,6 @@ import io.ottla.common.fault.NodeFaults;
 import io.ottla.common.http.PeerException;
 import io.ottla.common.http.PeerResponse;
 import io.ottla.common.memory.HeldMemory;
-import io.ottla.common.stream.ClientConnection.NoStreamException;
 import io.ottla.common.wire.replica.ReplicaCalls;
 import java.nio.ByteBuffer;
 import java.time.Duration;
@@ -20,15 +19,11 @@ import org.jspecify.annotations.Nullable;
  * request at the latest, and reopened after a failure. Requests are never retried. This class is thread-safe.
  */
 public final class StreamClient {
-  /** How long requests to a peer without stream support use HTTP before the upgrade is tried again. */
-  private static final long HTTP_MS = 1_000;
-
   private final StreamLoop loop;
   private final NodeFaults faults;
   private final String host;
   private final int port;
   private volatile @Nullable ClientConnection connection;
-  private volatile long httpUntilMs = Long.MIN_VALUE;
 
   StreamClient(StreamLoop loop, NodeFaults faults, String host, int port) {
     this.loop = loop;
@@ -115,9 +110,6 @@ public final class StreamClient {
     ByteBuffer[] encoded = null;
     boolean binary = false;
     while (true) {
-      if (httpUntilMs > loop.nowMs()) {
-        return loop.http().call(host, port, kind, timeout, memory, body.write(false));
-      }
       ClientConnection current = connection;
       CompletableFuture<PeerResponse> response = null;
       if (current != null && current.acceptsCalls()) {
@@ -127,14 +119,8 @@ public final class StreamClient {
         }
         response = current.call(kind, timeout, memory, encoded);
       }
-      if (current != null && response != null) {
-        return current.isOpen() ? response : response.exceptionallyCompose(failure -> {
-          if (!NoStreamException.isCauseOf(failure)) {
-            return CompletableFuture.failedFuture(failure);
-          }
-          httpUntilMs = loop.nowMs() + HTTP_MS;
-          return loop.http().call(host, port, kind, timeout, memory, body.write(false));
-        });
+      if (response != null) {
+        return response;
       }
       if (loop.isClosed()) {
         return CompletableFuture.failedFuture(PeerException.notSent(false, "this node is stopping", null));

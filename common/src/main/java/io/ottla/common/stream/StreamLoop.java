@@ -51,7 +51,6 @@ public final class StreamLoop implements AutoCloseable {
   private final ByteBuffer buffer = ByteBuffer.allocateDirect(READ_BUFFER_BYTES);
   /** The connections that may have more data to read. Accessed only by the loop's thread. */
   private Set<Connection> unfinished = new HashSet<>();
-  private @Nullable HttpCalls http;
   private volatile boolean closed;
 
   private record Dedicated(Endpoint peer, int number) {}
@@ -103,20 +102,6 @@ public final class StreamLoop implements AutoCloseable {
   /** Returns the fence that every stream passes when it is opened. */
   public RecoveryFence fence() {
     return fence;
-  }
-
-  /** Returns the HTTP fallback for peers without stream support, which is created on first use. */
-  HttpCalls http() {
-    return parent == null ? ownHttp() : parent.http();
-  }
-
-  private synchronized HttpCalls ownHttp() {
-    HttpCalls calls = http;
-    if (calls == null) {
-      calls = new HttpCalls(credentials, fence);
-      http = calls;
-    }
-    return calls;
   }
 
   public StreamClient to(Endpoint peer) {
@@ -251,9 +236,6 @@ public final class StreamLoop implements AutoCloseable {
     connections.forEach(one -> one.close(null));
     synchronized (this) {
       readers.forEach(StreamLoop::close);
-      if (http != null) {
-        http.close();
-      }
     }
   }
 }

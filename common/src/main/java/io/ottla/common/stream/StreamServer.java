@@ -11,7 +11,6 @@ import io.ottla.common.memory.MemoryBudget;
 import io.ottla.common.memory.MemoryUse;
 import io.ottla.common.process.EventLoop;
 import io.ottla.common.wire.broker.RecoveryEpochHeader;
-import io.ottla.common.wire.replica.ReplicaCalls;
 import jakarta.servlet.http.HttpServletRequest;
 import jakarta.servlet.http.HttpServletResponse;
 import java.io.IOException;
@@ -74,14 +73,9 @@ public final class StreamServer implements InternalHandler {
     return this;
   }
 
-  /** Registers the upgrade endpoint, and an HTTP endpoint for each route for brokers whose version has no streams. */
+  /** Registers the upgrade endpoint. */
   public void addTo(InternalServer server) {
     server.route("GET", PATH, this);
-    routes.forEach((kind, route) -> server.route("POST", ReplicaCalls.httpPath(kind),
-        (request, response) -> {
-          requireSameRecoveryEpoch(request, response);
-          HttpCalls.serve(route, memory, request, response);
-        }));
   }
 
   private void requireSameRecoveryEpoch(HttpServletRequest request, HttpServletResponse response) {

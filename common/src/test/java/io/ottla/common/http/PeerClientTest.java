@@ -7,9 +7,6 @@ import static org.junit.jupiter.api.Assertions.assertTimeoutPreemptively;
 import io.ottla.common.error.ErrorCode;
 import io.ottla.common.error.OttlaException;
 import io.ottla.common.fault.NodeFaults;
-import io.ottla.common.memory.HeldMemory;
-import io.ottla.common.memory.MemoryBudget;
-import io.ottla.common.memory.MemoryUse;
 import io.ottla.common.wire.admin.DeleteTopicRequest;
 import java.io.IOException;
 import java.net.ServerSocket;
@@ -187,23 +184,14 @@ class PeerClientTest {
   }
 
   @Test
-  void anAnswerTakesMemoryAndOneWithoutRoomIsGivenUp() throws Exception {
-    byte[] answer = new byte[300_000];
+  void aLargeResponseArrivesWhole() throws Exception {
+    byte[] body = new byte[300_000];
     server.route("POST", "/large", (request, response) -> {
-      response.setContentLength(answer.length);
-      response.getOutputStream().write(answer);
+      response.setContentLength(body.length);
+      response.getOutputStream().write(body);
     });
-    try (HeldMemory memory = new MemoryBudget(10_000_000).open(MemoryUse.READ);
-        HeldMemory little = new MemoryBudget(100_000).open(MemoryUse.READ)) {
-      assertThat(PeerClient.await(client.post("/large", MediaType.TEXT_PLAIN, new byte[1], SECOND, memory)).body())
-          .hasSameSizeAs(answer);
-      assertThat(memory.bytes()).isEqualTo(answer.length);
-
-      assertThatThrownBy(
-          () -> PeerClient.await(client.post("/large", MediaType.TEXT_PLAIN, new byte[1], SECOND, little)))
-          .isInstanceOf(PeerException.class).hasRootCauseInstanceOf(OttlaException.class);
-      assertThat(little.bytes()).isZero();
-    }
+    assertThat(PeerClient.await(client.post("/large", MediaType.TEXT_PLAIN, new byte[1], SECOND)).body())
+        .hasSameSizeAs(body);
   }
 
   /** With no time left to wait for the peer, a reader still gets everything that it does not have to wait for. */

@@ -56,9 +56,8 @@ class RecoveryFenceTest {
   }
 
   @ParameterizedTest
-  @CsvSource({"7,7,true,", "0,7,true,caller by 7", "7,0,true,server by 7", "7,7,false,", "0,7,false,caller by 7",
-      "7,0,false,server by 7"})
-  void brokersExchangeRequestsOnlyInTheSameEpoch(long callerEpoch, long serverEpoch, boolean stream, String stopped) {
+  @CsvSource({"7,7,", "0,7,caller by 7", "7,0,server by 7"})
+  void brokersExchangeRequestsOnlyInTheSameEpoch(long callerEpoch, long serverEpoch, String stopped) {
     register(calling, "caller", callerEpoch);
     register(serving, "server", serverEpoch);
     new StreamServer(MemoryBudget.unlimited(), serving).route(KIND, MemoryUse.REPLICATION, 10, (call, _, _) -> {
@@ -66,10 +65,7 @@ class RecoveryFenceTest {
       call.respond(ByteBuffer.allocate(1));
     }).addTo(server);
 
-    CompletableFuture<PeerResponse> response = stream
-        ? calling.to(new Endpoint("INTERNAL", "127.0.0.1", server.port())).call(KIND, PATIENCE, HeldMemory.unlimited(),
-            ByteBuffer.allocate(1))
-        : calling.http().call("127.0.0.1", server.port(), KIND, PATIENCE, HeldMemory.unlimited(),
+    CompletableFuture<PeerResponse> response = calling.to(new Endpoint("INTERNAL", "127.0.0.1", server.port())).call(KIND, PATIENCE, HeldMemory.unlimited(),
             ByteBuffer.allocate(1));
     if (callerEpoch == serverEpoch) {
       assertThat(response.join().ok()).isTrue();

@@ -5,10 +5,8 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.ottla.common.error.ErrorCode;
 import io.ottla.common.fault.NodeFaults;
-import io.ottla.common.http.InternalExchange;
 import io.ottla.common.http.InternalServer;
 import io.ottla.common.http.NodeCredentials;
-import io.ottla.common.http.PeerClient;
 import io.ottla.common.http.PeerException;
 import io.ottla.common.http.PeerResponse;
 import io.ottla.common.memory.HeldMemory;
@@ -21,6 +19,10 @@ import java.io.InputStreamReader;
 import java.net.InetAddress;
 import java.net.ServerSocket;
 import java.net.Socket;
+import java.net.URI;
+import java.net.http.HttpClient;
+import java.net.http.HttpRequest;
+import java.net.http.HttpResponse;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
@@ -36,8 +38,6 @@ import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.springframework.http.MediaType;
-import reactor.netty.resources.LoopResources;
 
 /** Calls over real sockets. */
 @Tag("tomcat")
@@ -51,7 +51,6 @@ class StreamTest {
   /** Room for all calls of a test at once: a slow machine answers none before the last has come. */
   private final MemoryBudget memory = new MemoryBudget(256L * 1024 * 1024);
   private final InternalServer server = InternalServer.start("127.0.0.1", 0);
-  private final LoopResources loops = PeerClient.loops("test", 1);
   private final StreamLoop loop = new StreamLoop(NodeFaults.OFF, NodeCredentials.NONE);
   private final StreamClient client = loop.to(new Endpoint("INTERNAL", "127.0.0.1", server.port()));
 
@@ -72,7 +71,6 @@ class StreamTest {
   void stop() {
     released.countDown();
     loop.close();
-    loops.dispose();
     server.close();
   }
 
@@ -257,7 +255,6 @@ class StreamTest {
     assertThat(refused.mayHaveBeenSent()).isFalse();
     assertThat(refused.wasRefused()).isTrue();
     try (InternalServer again = InternalServer.start("127.0.0.1", port)) {
-      assertThat(call(ECHO, 1).join().error().code()).as("still starting").isEqualTo(ErrorCode.LEADER_NOT_AVAILABLE);
       new StreamServer(memory, loop)
           .route(ECHO, MemoryUse.REPLICATION, MAX_BYTES, (call, body, held) -> call.respond(ByteBuffer.wrap(body)))
           .addTo(again);
@@ -265,25 +262,30 @@ class StreamTest {
     }
   }
 
-  /** An upgrade of the cluster restarts one broker at a time. */
   @Test
-  void brokersFromBeforeTheStreamCallAndAreCalledByHttp() throws Exception {
-    try (PeerClient older = new PeerClient("test", "127.0.0.1", server.port(), 1, loops, NodeFaults.OFF,
-        NodeCredentials.NONE)) {
-      PeerResponse answer = older.post("/replica/v1/fetch", MediaType.APPLICATION_JSON, new byte[70_000], PATIENCE)
-          .get();
-      assertThat(answer.ok()).isTrue();
-      assertThat(answer.body()).hasSize(70_000);
+  void aStartingPeerWasSentNothingAndServesTheNextRequestOnceItHasItsRoutes() throws InterruptedException {
+    try (InternalServer starting = InternalServer.start("127.0.0.1", 0)) {
+      StreamClient to = loop.to(new Endpoint("INTERNAL", "127.0.0.1", starting.port()));
+      PeerException failure = failure(to.call(ECHO, PATIENCE, HeldMemory.unlimited(), ByteBuffer.allocate(1)));
+      assertThat(failure.mayHaveBeenSent()).isFalse();
+      assertThat(failure.wasRefused()).as("the process is alive").isFalse();
+      assertThat(failure).hasRootCauseMessage("the peer did not upgrade to a stream: HTTP/1.1 404 ");
+
+      serve(starting, memory);
+      assertThat(to.call(ECHO, PATIENCE, HeldMemory.unlimited(), ByteBuffer.allocate(2)).join().body()).hasSize(2);
     }
-    try (InternalServer older = InternalServer.start("127.0.0.1", 0)) {
-      StreamClient to = loop.to(new Endpoint("INTERNAL", "127.0.0.1", older.port()));
-      older.route("POST", "/replica/v1/append", (request, response) -> InternalExchange.reply(response, request
-          .getContentLength()));
-      for (int i = 0; i < 3; i++) {
-        PeerResponse answer = to.call(WAIT, PATIENCE, HeldMemory.unlimited(), ByteBuffer.allocate(3),
-            ByteBuffer.allocate(4)).get();
-        assertThat(answer.json(Integer.class)).isEqualTo(7);
-      }
+  }
+
+  /** After a rejected upgrade, release 0.4.0 posts its requests for one second. It retries only after an empty 404. */
+  @Test
+  void aPostedRequestGetsAnEmpty404() throws Exception {
+    try (HttpClient http = HttpClient.newBuilder().version(HttpClient.Version.HTTP_1_1).build()) {
+      HttpResponse<byte[]> response = http.send(
+          HttpRequest.newBuilder(URI.create("http://127.0.0.1:" + server.port() + "/replica/v1/append"))
+              .POST(HttpRequest.BodyPublishers.ofByteArray(new byte[5_000_000])).build(),
+          HttpResponse.BodyHandlers.ofByteArray());
+      assertThat(response.statusCode()).isEqualTo(404);
+      assertThat(response.body()).isEmpty();
     }
   }
 

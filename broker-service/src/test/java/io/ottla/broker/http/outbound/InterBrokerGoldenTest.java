@@ -15,6 +15,7 @@ import io.ottla.common.wire.replica.BrokerIdentity;
 import io.ottla.common.wire.replica.ReplicaCalls;
 import io.ottla.common.wire.replica.UsageMessages;
 import java.lang.reflect.Field;
+import java.util.Locale;
 import org.junit.jupiter.api.Test;
 
 /** During a rolling upgrade, this build exchanges the stored requests and responses with released builds. */
@@ -48,15 +49,16 @@ class InterBrokerGoldenTest {
     }
   }
 
-  /** The names of a route's samples start with the last segment of its HTTP path. */
+  /**
+   * A route's entry ties its number to its name, with which the names of its samples start. The entry has the form of
+   * the path to which release 0.4.0 posts a request after a rejected upgrade.
+   */
   private static void routes(GoldenFile golden) throws IllegalAccessException {
     for (Field route : ReplicaCalls.class.getFields()) {
-      int kind = route.getInt(null);
-      String path = ReplicaCalls.httpPath(kind);
-      golden.encoded("route " + kind, path.getBytes(UTF_8));
-      String prefix = path.substring(path.lastIndexOf('/') + 1) + " ";
-      assertThat(golden.names().stream().filter(name -> name.startsWith(prefix))).as("samples of %s", path)
-          .anyMatch(name -> name.contains(" request")).anyMatch(name -> name.contains(" response"));
+      String name = route.getName().toLowerCase(Locale.ROOT).replace('_', '-');
+      golden.encoded("route " + route.getInt(null), ("/replica/v1/" + name).getBytes(UTF_8));
+      assertThat(golden.names().stream().filter(sample -> sample.startsWith(name + " "))).as("samples of %s", name)
+          .anyMatch(sample -> sample.contains(" request")).anyMatch(sample -> sample.contains(" response"));
     }
   }
 }

@@ -6,7 +6,7 @@ import java.util.UUID;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The request body of {@code POST /replica/v1/fetch}, with which a follower fetches records from a leader.
+ * The body of a {@link ReplicaCalls#FETCH} request, with which a follower fetches records from a leader.
  *
  * @param brokerId the follower's broker id
  * @param brokerEpoch the follower's broker epoch

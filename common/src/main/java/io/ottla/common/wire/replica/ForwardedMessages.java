@@ -14,8 +14,8 @@ public final class ForwardedMessages {
   }
 
   /**
-   * The header of {@code POST /replica/v1/append}, which forwards produce batches from the broker that received them to
-   * the leader. The batches follow in the order of the items (see {@link BinaryFrame}).
+   * The header of a {@link ReplicaCalls#APPEND} request, which forwards produce batches from the broker that received
+   * them to the leader. The batches follow in the order of the items (see {@link BinaryFrame}).
    *
    * @param fromBroker the broker that received the client's request
    * @param acks 0, 1 or -1 (all)
@@ -59,7 +59,7 @@ public final class ForwardedMessages {
   }
 
   /**
-   * The request body of {@code POST /replica/v1/read}, which forwards a client's read to the leader.
+   * The body of a {@link ReplicaCalls#READ} request, which forwards a client's read to the leader.
    *
    * @param offset the first offset to read; or {@link #EARLIEST}, {@link #LATEST}, {@code LATEST - n} for n records
    *     before the end, or {@code AT_TIMESTAMP + t} for the first record at or after time t

@@ -49,20 +49,4 @@ public final class ReplicaCalls {
   public static boolean timesOutOnSilence(int kind) {
     return kind == FETCH;
   }
-
-  /** Returns the HTTP path of a request type, for older brokers that send each message as a separate HTTP request. */
-  public static String httpPath(int kind) {
-    return switch (kind) {
-      case FETCH -> "/replica/v1/fetch";
-      case APPEND -> "/replica/v1/append";
-      case READ -> "/replica/v1/read";
-      case DELETE_RECORDS -> "/replica/v1/delete-records";
-      case GUARDED_APPEND -> "/replica/v1/guarded-append";
-      case QUEUE -> "/replica/v1/queue";
-      case TRANSACTION -> "/replica/v1/transaction";
-      case MARKERS -> "/replica/v1/markers";
-      case PROBE -> "/replica/v1/probe";
-      default -> throw new IllegalArgumentException("unknown request type: " + kind);
-    };
-  }
 }
