@@ -66,7 +66,6 @@ final class ClientConnection implements FrameWriter.Output, StreamLoop.Connectio
   private volatile long retireMs = Long.MAX_VALUE;
   private volatile BooleanSupplier certificateExpired = () -> false;
   private volatile long openedByMs;
-  private volatile boolean acceptsBinary;
 
   ClientConnection(StreamLoop loop, NodeCredentials credentials, String host, int port) {
     this.credentials = credentials;
@@ -91,11 +90,6 @@ final class ClientConnection implements FrameWriter.Output, StreamLoop.Connectio
 
   boolean acceptsCalls() {
     return calls.acceptsCalls();
-  }
-
-  /** Returns whether the peer has announced that it accepts binary message headers in addition to JSON. */
-  boolean acceptsBinary() {
-    return acceptsBinary;
   }
 
   /** Connects to the peer and performs the HTTP upgrade. This method blocks. */
@@ -171,7 +165,6 @@ final class ClientConnection implements FrameWriter.Output, StreamLoop.Connectio
       // A starting broker has no routes yet.
       throw new IOException("the peer did not upgrade to a stream: " + response.lines().findFirst().orElseThrow());
     }
-    acceptsBinary = response.contains("\r\n" + StreamServer.HEADERS + ": " + StreamServer.BINARY + "\r\n");
   }
 
   /** Performs the session handshake. Returns null if the peer has no secret. */

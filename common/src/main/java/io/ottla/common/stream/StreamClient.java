@@ -39,21 +39,6 @@ public final class StreamClient {
    * @param memory the reservation to which the response is charged
    */
   public CompletableFuture<PeerResponse> call(int kind, Duration timeout, HeldMemory memory, ByteBuffer... body) {
-    return call(kind, timeout, memory, _ -> body);
-  }
-
-  /** Encodes a request body only once the connection is chosen, because the peer may now run an older version. */
-  @FunctionalInterface
-  public interface Body {
-    /**
-     * @param binary whether the peer accepts headers in the format of
-     *     {@link io.ottla.common.wire.replica.BinaryHeaders} in addition to JSON
-     */
-    ByteBuffer[] write(boolean binary);
-  }
-
-  /** Sends a request whose body depends on what the peer supports. */
-  public CompletableFuture<PeerResponse> call(int kind, Duration timeout, HeldMemory memory, Body body) {
     return faults.isEnabled() ? faulty(kind, () -> send(kind, timeout, memory, body), timeout)
         : send(kind, timeout, memory, body);
   }
@@ -105,20 +90,10 @@ public final class StreamClient {
     }
   }
 
-  private CompletableFuture<PeerResponse> send(int kind, Duration timeout, HeldMemory memory, Body body) {
-    // A refusal can arrive faster than a large body is encoded, so encoding it for each connection might never end.
-    ByteBuffer[] encoded = null;
-    boolean binary = false;
+  private CompletableFuture<PeerResponse> send(int kind, Duration timeout, HeldMemory memory, ByteBuffer... body) {
     while (true) {
       ClientConnection current = connection;
-      CompletableFuture<PeerResponse> response = null;
-      if (current != null && current.acceptsCalls()) {
-        if (encoded == null || (binary && !current.acceptsBinary())) {
-          binary = current.acceptsBinary();
-          encoded = body.write(binary);
-        }
-        response = current.call(kind, timeout, memory, encoded);
-      }
+      CompletableFuture<PeerResponse> response = current == null ? null : current.call(kind, timeout, memory, body);
       if (response != null) {
         return response;
       }

@@ -26,7 +26,7 @@ public final class StreamServer implements InternalHandler {
 
   static final String PATH = "/replica/v1/stream";
   static final String PROTOCOL = "ottla-stream";
-  /** The header in the upgrade response that lists the header formats that the server accepts in addition to JSON. */
+  /** Release 0.4.0 encodes message headers as JSON unless the upgrade response has this header. */
   static final String HEADERS = "Stream-Headers";
   static final String BINARY = "binary";
 

@@ -199,7 +199,7 @@ class StreamTest {
     while (head.indexOf("\r\n\r\n") < 0) {
       head.append((char) socket.getInputStream().read());
     }
-    assertThat(head.toString()).startsWith("HTTP/1.1 101 ");
+    assertThat(head.toString()).startsWith("HTTP/1.1 101 ").contains("\r\nStream-Headers: binary\r\n");
     return socket;
   }
 
@@ -226,21 +226,6 @@ class StreamTest {
     while (to.call(ECHO, PATIENCE, HeldMemory.unlimited(), ByteBuffer.allocate(bytes)).join().ok() != served) {
       assertThat(System.nanoTime() - begunNanos).isLessThan(PATIENCE.toNanos());
     }
-  }
-
-  @Test
-  void aBodyIsEncodedOnceIfConnectionsAreRefusedDuringItsEncoding() throws Exception {
-    server.close();
-    int[] encodings = {0};
-    CompletableFuture<PeerResponse> response = client.call(ECHO, PATIENCE, HeldMemory.unlimited(), _ -> {
-      encodings[0]++;
-      if (encodings[0] < 20) {
-        call(ECHO, 1).handle((_, _) -> true).join(); // returns when the current connection has failed
-      }
-      return new ByteBuffer[] {ByteBuffer.allocate(1)};
-    });
-    assertThat(failure(response).wasRefused()).isTrue();
-    assertThat(encodings).containsExactly(1);
   }
 
   @Test
@@ -350,13 +335,5 @@ class StreamTest {
       assertThat(hangs.get().ok()).isTrue();
       assertThat(to.call(ECHO, PATIENCE, HeldMemory.unlimited(), ByteBuffer.allocate(2)).get().body()).hasSize(2);
     }
-  }
-
-  @Test
-  void headersAreBinaryOnceThePeerHasOfferedIt() throws Exception {
-    call(ECHO, 1).get();
-    assertThat(client
-        .call(ECHO, PATIENCE, HeldMemory.unlimited(), binary -> new ByteBuffer[] {ByteBuffer.allocate(binary ? 2 : 1)})
-        .get().body()).hasSize(2);
   }
 }

@@ -29,7 +29,6 @@ import java.util.concurrent.atomic.AtomicInteger;
 final class ForwardedAppend {
   private final ServedCall call;
   private final EventLoop loop;
-  private final boolean binary;
   private final ForwardAppendRequest header;
   private final ByteBuffer batches;
   private final ForwardAppendResponse.Item[] results;
@@ -40,7 +39,6 @@ final class ForwardedAppend {
     BinaryHeaders.WithBatches<ForwardAppendRequest> request = read(body);
     this.call = call;
     this.loop = loop;
-    this.binary = BinaryHeaders.isBinary(body);
     this.header = request.header();
     this.batches = request.batches();
     this.results = new ForwardAppendResponse.Item[header.items().size()];
@@ -127,7 +125,7 @@ final class ForwardedAppend {
   }
 
   private void respond() {
-    call.serve(() -> call.respond(BinaryHeaders.write(new ForwardAppendResponse(List.of(results)), binary)));
+    call.serve(() -> call.respond(BinaryHeaders.write(new ForwardAppendResponse(List.of(results)))));
   }
 
   static ForwardAppendResponse.Item wire(AppendOutcome outcome) {

@@ -98,7 +98,7 @@ final class ForwardedGuardedAppend {
   private static ByteBuffer encode(GuardedOutcome outcome) {
     return switch (outcome) {
       case GuardedOutcome.Plain plain ->
-          BinaryHeaders.write(new ForwardAppendResponse(List.of(ForwardedAppend.wire(plain.outcome()))), true);
+          BinaryHeaders.write(new ForwardAppendResponse(List.of(ForwardedAppend.wire(plain.outcome()))));
       case GuardedOutcome.Known known -> GuardedMessages
           .write(new Response(Response.KNOWN, 0, known.runs().stream().map(ForwardedGuardedAppend::wire).toList()));
       case GuardedOutcome.Superseded(long lastSequence) -> response(Response.SUPERSEDED, lastSequence);

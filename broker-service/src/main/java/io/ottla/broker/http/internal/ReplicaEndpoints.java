@@ -105,11 +105,10 @@ public final class ReplicaEndpoints {
     }
     requireCluster(fetch.clusterId());
     call.caller().require(fetch.clusterId(), Role.BROKER, fetch.brokerId());
-    boolean binary = BinaryHeaders.isBinary(body);
     CompletableFuture<FetchReply> pending = replicas.fetch(fetch, held);
     pending.whenComplete((_, _) -> call.serve(() -> {
       FetchReply reply = pending.join();
-      send(call, BinaryHeaders.write(reply.header(), binary), reply.records());
+      send(call, BinaryHeaders.write(reply.header()), reply.records());
     }));
   }
 

@@ -12,7 +12,6 @@ import io.ottla.common.wire.replica.FetchRequest;
 import io.ottla.common.wire.replica.FetchResponse;
 import io.ottla.common.wire.replica.ReplicaCalls;
 import java.io.IOException;
-import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
@@ -30,7 +29,7 @@ public final class PeerFetchCalls implements LeaderFetchCalls {
     // The event loop reads the first fetcher's responses itself, which saves a thread switch for each small write.
     StreamClient client = request.fetcher() == 0 ? peers.to(leader) : peers.dedicated(leader, request.fetcher());
     CompletableFuture<PeerResponse> call = client.call(ReplicaCalls.FETCH, timeout, HeldMemory.unlimited(),
-        binary -> new ByteBuffer[] {BinaryHeaders.write(request, binary)});
+        BinaryHeaders.write(request));
     CompletableFuture<Reply> reply = call.thenApply(PeerFetchCalls::reply);
     reply.whenComplete((value, failure) -> {
       if (reply.isCancelled()) {

@@ -90,7 +90,7 @@ public final class PeerPartitionService implements PartitionService {
         List.of(new ForwardAppendRequest.Item(partition.topicId(), partition.partition(), batch.remaining())),
         clients, transactionalId);
     return peer.call(ReplicaCalls.APPEND, Duration.ofMillis(timeoutMs + GRACE_MS), HeldMemory.unlimited(),
-        binary -> new ByteBuffer[] {BinaryHeaders.write(request, binary), batch})
+        BinaryHeaders.write(request), batch)
         .handle(PeerPartitionService::appendOutcome);
   }
 
@@ -114,7 +114,7 @@ public final class PeerPartitionService implements PartitionService {
         partition.partition(), bounded(timeoutMs), lookup, options.expectedOffset(), options.continuation(),
         options.knownPartitions(), clients, options.fence());
     return peer.call(ReplicaCalls.GUARDED_APPEND, Duration.ofMillis(timeoutMs + GRACE_MS), HeldMemory.unlimited(),
-        _ -> new ByteBuffer[] {GuardedMessages.write(request), payload}).handle((response, failure) -> {
+        GuardedMessages.write(request), payload).handle((response, failure) -> {
           if (response != null && response.ok()) {
             return GuardedResponses.parse(response.body());
           }

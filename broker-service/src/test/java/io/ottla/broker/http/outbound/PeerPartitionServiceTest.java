@@ -270,7 +270,7 @@ class PeerPartitionServiceTest {
     var written =
         new ForwardAppendResponse(List.of(new ForwardAppendResponse.Item(null, null, 42, 7, null, false, null)));
     peer.serve(ReplicaCalls.GUARDED_APPEND, (call, _, _) -> call
-        .respond(GuardedMessages.write(new GuardedMessages.WithWindow(61_000, BinaryHeaders.write(written, true)))));
+        .respond(GuardedMessages.write(new GuardedMessages.WithWindow(61_000, BinaryHeaders.write(written)))));
     assertThat(service.appendGuarded(PARTITION, ByteBuffer.allocate(3), new GuardOptions(57, false, 6), 20_000).join())
         .isEqualTo(new GuardedOutcome.WithWindow(new GuardedOutcome.Plain(new AppendOutcome.Ok(42, 7, -1)), 61_000));
   }

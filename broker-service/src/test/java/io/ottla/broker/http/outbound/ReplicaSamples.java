@@ -49,6 +49,7 @@ record ReplicaSamples(GoldenFile golden) {
   private static final String BATCHES = "batches";
   private static final int LENGTH = BATCHES.length();
 
+  /** Release 0.4.0 sends the JSON forms while its connection is being opened, and responds to JSON with JSON. */
   void check() {
     fetch("json", false);
     fetch("binary", true);
@@ -65,7 +66,7 @@ record ReplicaSamples(GoldenFile golden) {
   private void fetch(String form, boolean binary) {
     var positions = List.of(new FetchRequest.Partition(TOPIC_ID, 3, new UUID(5, 6), 8, 44, 7, 43, 42, 10, 1_024));
     BiConsumer<String, FetchRequest> request = (name, sample) -> golden.check("fetch request " + form + name, sample,
-        one -> bytes(BinaryHeaders.write(one, binary)), BinaryHeaders::fetchRequest);
+        one -> binary ? bytes(BinaryHeaders.write(one)) : WireJson.write(one), BinaryHeaders::fetchRequest);
     request.accept("", new FetchRequest(CLUSTER, 101, 11, 12, 500, 2, 4_096, positions,
         new FetchRequest.Session(13, FetchRequest.Session.HURRY)));
     request.accept(" without session", new FetchRequest(CLUSTER, 101, 11, 12, 500, 2, 4_096, positions));
@@ -92,11 +93,11 @@ record ReplicaSamples(GoldenFile golden) {
         new FetchRequest.Session(13, 1, 3)));
     withBatches("fetch response " + form + " copy bytes",
         new FetchResponse(List.of(new FetchResponse.Partition(TOPIC_ID, 3, null, 8, 42, 10, null, LENGTH)), true, 7),
-        one -> BinaryHeaders.write(one, binary), BinaryHeaders::fetchResponse);
+        one -> binary ? BinaryHeaders.write(one) : ByteBuffer.wrap(BinaryFrame.head(one)), BinaryHeaders::fetchResponse);
 
     BiConsumer<String, FetchResponse.Partition> response = (name, sample) -> withBatches(
         "fetch response " + form + name, new FetchResponse(List.of(sample), true),
-        one -> BinaryHeaders.write(one, binary), BinaryHeaders::fetchResponse);
+        one -> binary ? BinaryHeaders.write(one) : ByteBuffer.wrap(BinaryFrame.head(one)), BinaryHeaders::fetchResponse);
     response.accept("", new FetchResponse.Partition(TOPIC_ID, 3, null, 8, 42, 10, null, LENGTH));
     response.accept(" removal horizon", new FetchResponse.Partition(TOPIC_ID, 3, null, 8, 42, 10, null, LENGTH, 31L));
     response.accept(" copy end", new FetchResponse.Partition(TOPIC_ID, 3, null, 8, 42, 10, null, LENGTH, null, 90L));
@@ -109,14 +110,14 @@ record ReplicaSamples(GoldenFile golden) {
   private void append(String form, boolean binary) {
     var items = List.of(new ForwardAppendRequest.Item(TOPIC_ID, 3, LENGTH));
     BiConsumer<String, ForwardAppendRequest> request = (name, sample) -> withBatches("append request " + form + name,
-        sample, one -> BinaryHeaders.write(one, binary), BinaryHeaders::appendRequest);
+        sample, one -> binary ? BinaryHeaders.write(one) : ByteBuffer.wrap(BinaryFrame.head(one)), BinaryHeaders::appendRequest);
     request.accept("", new ForwardAppendRequest(CLUSTER, 101, -1, 500, items, CLIENTS));
     request.accept(" without principals", new ForwardAppendRequest(CLUSTER, 101, 1, 500, items, null));
     request.accept(" of an atomic write", new ForwardAppendRequest(CLUSTER, 101, -1, 500, items, CLIENTS, "write"));
 
     BiConsumer<String, ForwardAppendResponse.Item> response = (name, sample) -> golden.check(
         "append response " + form + name, new ForwardAppendResponse(List.of(sample)),
-        one -> bytes(BinaryHeaders.write(one, binary)), BinaryHeaders::appendResponse);
+        one -> binary ? bytes(BinaryHeaders.write(one)) : WireJson.write(one), BinaryHeaders::appendResponse);
     response.accept("", new ForwardAppendResponse.Item(null, null, 41, 8, TIME_MS, true, null));
     response.accept(" without time", new ForwardAppendResponse.Item(null, null, 41, 8, null, false, null));
     response.accept(" error", new ForwardAppendResponse.Item(ErrorCode.INVALID_REQUEST, "reason", -1, -1, null, false,

@@ -15,9 +15,10 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * The codec for the headers on the produce hot path: replica fetches, forwarded appends, and their responses. A header
- * is encoded as binary fields if the peer supports that, and otherwise as JSON. The first byte of a body identifies the
- * encoding. Responses that contain an error, require a truncation or change a removal horizon are rare and always use
- * JSON, as do requests for producer state and the messages that list a throttled copy. This class is stateless.
+ * is encoded as binary fields or as JSON, and the first byte of a body identifies the encoding. Responses that contain
+ * an error, require a truncation or change a removal horizon are rare and use JSON, as do requests for producer state
+ * and the messages that list a throttled copy. The readers accept every header as JSON, which release 0.4.0 sends while
+ * its connection is being opened. This class is stateless.
  */
 public final class BinaryHeaders {
   /**
@@ -34,14 +35,13 @@ public final class BinaryHeaders {
   /** A decoded header and the record batches that follow it. */
   public record WithBatches<T>(T header, ByteBuffer batches) {}
 
-  /** Returns whether a body has a binary header, which implies that its sender can also read binary headers. */
-  public static boolean isBinary(byte[] body) {
+  static boolean isBinary(byte[] body) {
     return body.length > 0 && body[0] == MAGIC;
   }
 
-  public static ByteBuffer write(FetchRequest request, boolean binary) {
+  public static ByteBuffer write(FetchRequest request) {
     FetchRequest.Session session = request.session();
-    if (!binary || session == null || needsJson(request)) {
+    if (session == null || needsJson(request)) {
       return ByteBuffer.wrap(WireJson.write(request));
     }
     FieldWriter out = begin().string(request.clusterId()).int32(request.brokerId()).int64(request.brokerEpoch())
@@ -53,7 +53,6 @@ public final class BinaryHeaders {
           .int64(one.knownHighWatermark()).int64(one.logStartOffset()).int32(one.maxBytes());
     }
     out.int64(session.id()).int32(session.round());
-    // The horizons and the optional flags come last, because version 0.2 ignores the bytes after the session.
     boolean hasReaders = false;
     for (FetchRequest.Partition one : request.partitions()) {
       Long horizon = one.knownRemovalHorizon();
@@ -91,14 +90,14 @@ public final class BinaryHeaders {
   }
 
   /** Encodes the header that precedes the batches in a fetch response. */
-  public static ByteBuffer write(FetchResponse response, boolean binary) {
-    if (!binary || response.copyBytes() != null) {
+  public static ByteBuffer write(FetchResponse response) {
+    if (response.copyBytes() != null) {
       return ByteBuffer.wrap(BinaryFrame.head(response));
     }
     FieldWriter out = begin().int32(response.partitions().size());
     for (FetchResponse.Partition one : response.partitions()) {
       if (one.error() != null || one.diverging() != null || one.removalHorizon() != null || one.copyEnd() != null) {
-        return write(response, false);
+        return ByteBuffer.wrap(BinaryFrame.head(response));
       }
       out.uuid(one.topicId()).int32(one.partition()).int32(one.leaderEpoch()).int64(one.highWatermark())
           .int64(one.logStartOffset()).int32(one.recordsLength());
@@ -107,8 +106,8 @@ public final class BinaryHeaders {
   }
 
   /** Encodes the header that precedes the batches in a forwarded append. */
-  public static ByteBuffer write(ForwardAppendRequest request, boolean binary) {
-    if (!binary || request.transactionalId() != null) { // the binary layout has no field for the id
+  public static ByteBuffer write(ForwardAppendRequest request) {
+    if (request.transactionalId() != null) { // the binary layout has no field for the id
       return ByteBuffer.wrap(BinaryFrame.head(request));
     }
     FieldWriter out = begin().string(request.clusterId()).int32(request.fromBroker()).int32(request.acks())
@@ -132,14 +131,11 @@ public final class BinaryHeaders {
     return out;
   }
 
-  public static ByteBuffer write(ForwardAppendResponse response, boolean binary) {
-    if (!binary) {
-      return ByteBuffer.wrap(WireJson.write(response));
-    }
+  public static ByteBuffer write(ForwardAppendResponse response) {
     FieldWriter out = begin().int32(response.items().size());
     for (ForwardAppendResponse.Item one : response.items()) {
       if (one.error() != null) {
-        return write(response, false);
+        return ByteBuffer.wrap(WireJson.write(response));
       }
       Long timeMs = one.timeMs();
       out.int64(one.baseOffset()).int32(one.leaderEpoch()).flag(timeMs != null);

@@ -6,7 +6,6 @@ import static org.assertj.core.api.Assertions.catchThrowable;
 
 import io.ottla.common.error.ErrorCode;
 import io.ottla.common.security.Caller;
-import io.ottla.common.wire.WireJson;
 import io.ottla.common.wire.replica.ForwardedMessages.ForwardAppendRequest;
 import io.ottla.common.wire.replica.ForwardedMessages.ForwardAppendResponse;
 import java.io.IOException;
@@ -18,8 +17,6 @@ import java.util.Set;
 import java.util.UUID;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.ValueSource;
 
 /** Both forms say the same. No two fields have the same value, so that none can stand in for another. */
 class BinaryHeadersTest {
@@ -50,36 +47,33 @@ class BinaryHeadersTest {
     return ByteBuffer.allocate(header.remaining() + batches.length).put(header).put(batches).array();
   }
 
-  @ParameterizedTest
-  @ValueSource(booleans = {true, false})
-  void everyFieldArrives(boolean binary) throws IOException {
+  @Test
+  void everyFieldArrives() throws IOException {
     byte[] batches = {7, 8};
-    assertThat(BinaryHeaders.fetchRequest(body(BinaryHeaders.write(FETCH, binary)))).isEqualTo(FETCH);
+    assertThat(BinaryHeaders.fetchRequest(body(BinaryHeaders.write(FETCH)))).isEqualTo(FETCH);
     for (FetchResponse one : List.of(FETCHED, fetched(ErrorCode.NOT_LEADER, null),
         fetched(null, new FetchResponse.Diverging(6, 7)))) {
-      assertThat(BinaryHeaders.fetchResponse(body(BinaryHeaders.write(one, binary), batches)))
+      assertThat(BinaryHeaders.fetchResponse(body(BinaryHeaders.write(one), batches)))
           .isEqualTo(new BinaryHeaders.WithBatches<>(one, ByteBuffer.wrap(batches)));
     }
     for (ForwardAppendRequest one : List.of(APPEND, append(null), append(List.of()))) {
-      assertThat(BinaryHeaders.appendRequest(body(BinaryHeaders.write(one, binary), batches)))
+      assertThat(BinaryHeaders.appendRequest(body(BinaryHeaders.write(one), batches)))
           .isEqualTo(new BinaryHeaders.WithBatches<>(one, ByteBuffer.wrap(batches)));
     }
     for (ForwardAppendResponse one : List.of(APPENDED, new ForwardAppendResponse(
         List.of(new ForwardAppendResponse.Item(ErrorCode.BUSY, "no", -1, -1, null, false, List.of()))))) {
-      assertThat(BinaryHeaders.appendResponse(body(BinaryHeaders.write(one, binary)))).isEqualTo(one);
+      assertThat(BinaryHeaders.appendResponse(body(BinaryHeaders.write(one)))).isEqualTo(one);
     }
   }
 
-  @ParameterizedTest
-  @ValueSource(booleans = {true, false})
-  void removalHorizonsArriveAndLeaveTheOlderLayoutIntact(boolean binary) throws IOException {
+  @Test
+  void removalHorizonsArrive() throws IOException {
     FetchRequest request = new FetchRequest("c", 1, 2L << 32, 3, 4, 5, 6,
         FETCH.partitions().stream().map(one -> one.withKnownRemovalHorizon(19)).toList(), FETCH.session());
-    assertThat(BinaryHeaders.fetchRequest(body(BinaryHeaders.write(request, binary)))).isEqualTo(request);
-    assertThat(body(BinaryHeaders.write(request, true))).startsWith(body(BinaryHeaders.write(FETCH, true)));
+    assertThat(BinaryHeaders.fetchRequest(body(BinaryHeaders.write(request)))).isEqualTo(request);
     FetchResponse response =
         new FetchResponse(List.of(new FetchResponse.Partition(TOPIC, 1, null, 2, 3, 4, null, 5, 6L)), true);
-    assertThat(BinaryHeaders.fetchResponse(body(BinaryHeaders.write(response, binary))).header()).isEqualTo(response);
+    assertThat(BinaryHeaders.fetchResponse(body(BinaryHeaders.write(response))).header()).isEqualTo(response);
   }
 
   @Test
@@ -90,25 +84,17 @@ class BinaryHeadersTest {
         List.of(current), List.of(current, current.withReaders()))) {
       for (Integer copyBytes : new Integer[] {null, 0, 7}) {
         FetchRequest request = new FetchRequest("c", 1, 2, 3, 4, 5, 6, parts, FETCH.session(), copyBytes, true);
-        assertThat(BinaryHeaders.fetchRequest(body(BinaryHeaders.write(request, true)))).isEqualTo(request);
+        assertThat(BinaryHeaders.fetchRequest(body(BinaryHeaders.write(request)))).isEqualTo(request);
       }
     }
   }
 
   @Test
-  void anOlderPeerGetsJson() {
-    assertThat(body(BinaryHeaders.write(FETCH, false))).isEqualTo(WireJson.write(FETCH));
-    assertThat(body(BinaryHeaders.write(FETCHED, false))).isEqualTo(BinaryFrame.head(FETCHED));
-    assertThat(body(BinaryHeaders.write(APPEND, false))).isEqualTo(BinaryFrame.head(APPEND));
-    assertThat(body(BinaryHeaders.write(APPENDED, false))).isEqualTo(WireJson.write(APPENDED));
-  }
-
-  @Test
   void aCutHeaderIsRefusedAndADamagedOneBreaksNothing() {
-    damage(BinaryHeaders.write(FETCH, true), BinaryHeaders::fetchRequest);
-    damage(BinaryHeaders.write(FETCHED, true), BinaryHeaders::fetchResponse);
-    damage(BinaryHeaders.write(APPEND, true), BinaryHeaders::appendRequest);
-    damage(BinaryHeaders.write(APPENDED, true), BinaryHeaders::appendResponse);
+    damage(BinaryHeaders.write(FETCH), BinaryHeaders::fetchRequest);
+    damage(BinaryHeaders.write(FETCHED), BinaryHeaders::fetchResponse);
+    damage(BinaryHeaders.write(APPEND), BinaryHeaders::appendRequest);
+    damage(BinaryHeaders.write(APPENDED), BinaryHeaders::appendResponse);
   }
 
   private static void damage(ByteBuffer header, Reader reader) {
