@@ -54,6 +54,8 @@ public final class PeerPartitionService implements PartitionService {
   private static final long GRACE_MS = 500;
   private static final long READ_GRACE_MS = 2_000;
   private static final Duration DELETE_TIMEOUT = Duration.ofSeconds(10);
+  private static final ReadOutcome UNPARSABLE =
+      new ReadOutcome.Failed(ErrorCode.LEADER_NOT_AVAILABLE, "The leader's response cannot be parsed.");
 
   private final StreamClient peer;
   private final int fromBroker;
@@ -206,7 +208,7 @@ public final class PeerPartitionService implements PartitionService {
           lastStable(header.lastStableOffset(), header.highWatermark()), header.logStartOffset(),
           header.leaderEpoch());
     } catch (IOException e) {
-      return new ReadOutcome.Failed(ErrorCode.LEADER_NOT_AVAILABLE, "The leader's response cannot be parsed.");
+      return UNPARSABLE;
     }
   }
 
@@ -230,30 +232,17 @@ public final class PeerPartitionService implements PartitionService {
   @Override
   public CompletableFuture<List<ReadOutcome>> readMany(UUID topicId, List<ReadPosition> positions, Isolation isolation,
       int maxBytes, HeldMemory memory) {
-    return many(topicId, positions, isolation, memory.page(maxBytes), 0, memory).handle((response, failure) -> {
-      if (response == null || (!response.ok() && appliesToAllPartitions(response.error().code()))) {
-        return CompletableFuture.completedFuture(Collections.nCopies(positions.size(), readOutcome(response, failure)));
-      }
-      List<ReadOutcome> outcomes = response.ok() ? outcomes(response) : null;
-      return outcomes == null
-          ? PartitionService.super.readMany(topicId, positions, isolation, maxBytes, memory)
-          : CompletableFuture.completedFuture(outcomes);
-    }).thenCompose(outcomes -> outcomes);
+    return many(topicId, positions, isolation, memory.page(maxBytes), 0, memory)
+        .handle((response, failure) -> response != null && response.ok() ? outcomes(response, positions.size())
+            : Collections.nCopies(positions.size(), readOutcome(response, failure)));
   }
 
-  /**
-   * Returns whether an error applies to all partitions of a multi-partition read. Any other error may come from an
-   * older broker that does not support such reads and has read only the first partition.
-   */
-  private static boolean appliesToAllPartitions(ErrorCode rejection) {
-    return rejection == ErrorCode.BUSY || rejection == ErrorCode.NOT_AUTHORIZED;
-  }
-
+  /** A failed wait ends only after the polling interval, so that the caller does not retry in a busy loop. */
   @Override
   public CompletableFuture<Boolean> awaitRecords(UUID topicId, List<ReadPosition> positions, Isolation isolation,
       long maxWaitMs) {
     return many(topicId, positions, isolation, 1, Math.max(1, bounded(maxWaitMs)), HeldMemory.unlimited())
-        .handle((response, failure) -> response != null && response.ok() && outcomes(response) != null
+        .handle((response, failure) -> response != null && response.ok()
             ? CompletableFuture.completedFuture(true)
             : PartitionService.super.awaitRecords(topicId, positions, isolation, maxWaitMs))
         .thenCompose(result -> result);
@@ -294,16 +283,13 @@ public final class PeerPartitionService implements PartitionService {
     }
   }
 
-  /**
-   * Parses the response to a multi-partition read. Returns null if the response cannot be parsed, or if the peer is an
-   * older broker that does not support such reads and has read only the first partition.
-   */
-  private static @Nullable List<ReadOutcome> outcomes(PeerResponse response) {
+  /** Parses the response to a multi-partition read. If it is malformed, all requested partitions fail. */
+  private static List<ReadOutcome> outcomes(PeerResponse response, int requested) {
     try {
       BinaryFrame frame = BinaryFrame.parse(response.body());
       List<ForwardReadManyResponse.Part> parts = frame.header(ForwardReadManyResponse.class).parts();
       if (parts == null) {
-        return null;
+        throw new IOException("the read response has no parts");
       }
       List<ReadOutcome> outcomes = new ArrayList<>(parts.size());
       int from = 0;
@@ -318,7 +304,7 @@ public final class PeerPartitionService implements PartitionService {
       }
       return outcomes;
     } catch (IOException | IndexOutOfBoundsException e) {
-      return null;
+      return Collections.nCopies(requested, UNPARSABLE);
     }
   }
 }

@@ -32,6 +32,7 @@ import io.ottla.common.wire.replica.GuardedMessages;
 import io.ottla.common.wire.replica.ReplicaCalls;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
+import java.time.Duration;
 import java.util.List;
 import java.util.Set;
 import java.util.UUID;
@@ -39,6 +40,9 @@ import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Forwarded calls against peers that are slow, gone, or talk nonsense. */
 class PeerPartitionServiceTest {
@@ -208,37 +212,33 @@ class PeerPartitionServiceTest {
             new ReadOutcome.Ok(5, ByteBuffer.allocate(0), 9, 6, 1, 7));
   }
 
-  @Test
-  void whoMayNotReadIsNotAskedForAgainPartitionByPartition() {
+  @ParameterizedTest
+  @EnumSource(names = {"NOT_AUTHORIZED", "BUSY", "NOT_LEADER", "INVALID_CLUSTER_ID", "INTERNAL"})
+  void aRejectedReadOfManyPartitionsFailsEachOfThemWithoutFurtherRequests(ErrorCode code) {
     AtomicInteger served = new AtomicInteger();
     peer.serve(ReplicaCalls.READ, (call, body, memory) -> {
       served.incrementAndGet();
-      call.reject(ErrorCode.NOT_AUTHORIZED, "no");
+      call.reject(code, "no");
     });
-    assertThat(readMany()).containsOnly(new ReadOutcome.Failed(ErrorCode.NOT_AUTHORIZED, "no"));
+    assertThat(readMany()).hasSize(2).containsOnly(new ReadOutcome.Failed(code, "no"));
     assertThat(served).hasValue(1);
   }
 
-  /** It sees only the first partition, and refuses or answers for that one; then it is asked for each. */
+  @ParameterizedTest
+  @ValueSource(strings = {"{}", "{\"parts\":", "{\"parts\":[{\"recordsLength\":200}]}"})
+  void aMalformedResponseFailsEachPartition(String header) {
+    byte[] json = header.getBytes(StandardCharsets.UTF_8);
+    peer.serve(ReplicaCalls.READ,
+        (call, _, _) -> call.respond(ByteBuffer.allocate(Integer.BYTES).putInt(0, json.length), ByteBuffer.wrap(json)));
+    assertThat(readMany()).hasSize(2).containsOnly(
+        new ReadOutcome.Failed(ErrorCode.LEADER_NOT_AVAILABLE, "The leader's response cannot be parsed."));
+  }
+
   @Test
-  void aPeerFromBeforeSuchReadsIsAskedForEachPartition() {
-    peer.serve(ReplicaCalls.READ, (call, body, memory) -> {
-      ForwardReadRequest read = WireJson.read(body, ForwardReadRequest.class);
-      if (read.many() == null && !ALICE.equals(read.clients())) {
-        call.reject(ErrorCode.NOT_AUTHORIZED, "for whom?"); // another thread asks now, and for her, too
-      } else if (read.partition() == 3) {
-        call.reject(ErrorCode.OFFSET_TRIMMED, "gone");
-      } else {
-        call.respond(ByteBuffer.wrap(BinaryFrame.head(new ForwardReadResponse(5, 9, 1, 7, 2, null))),
-            ByteBuffer.wrap(new byte[] {8, 9}));
-      }
-    });
-    assertThat(readMany()).containsExactly(new ReadOutcome.Failed(ErrorCode.OFFSET_TRIMMED, "gone"),
-        new ReadOutcome.Ok(5, ByteBuffer.wrap(new byte[] {8, 9}), 9, 1, 7));
-    assertThat(service
-        .awaitRecords(PARTITION.topicId(), List.of(new ReadPosition(4, new OffsetSpec.At(9))), Isolation.READ_COMMITTED,
-            60_000)
-        .join()).as("it cannot tell, so it is time to look again soon").isTrue();
+  void aRejectedWaitEndsSoThatTheCallerReadsAgain() {
+    peer.serve(ReplicaCalls.READ, (call, _, _) -> call.reject(ErrorCode.BUSY, "no"));
+    assertThat(service.awaitRecords(PARTITION.topicId(), List.of(new ReadPosition(4, new OffsetSpec.At(9))),
+        Isolation.READ_COMMITTED, 600_000)).succeedsWithin(Duration.ofSeconds(30));
   }
 
   @Test

@@ -65,7 +65,7 @@ public final class ForwardedMessages {
    *     before the end, or {@code AT_TIMESTAMP + t} for the first record at or after time t
    * @param maxBytes the size limit; if a batch is available, at least one is returned regardless
    * @param maxWaitMs how long to wait for the first record
-   * @param many set for a multi-partition read; an older broker ignores this field and reads only {@code partition}
+   * @param many set for a multi-partition read, which ignores the other position and limits
    * @param group set if this is not a read but a request to the group coordinator for this partition of the offsets
    *     topic; the response is then a {@link ForwardGroupResponse}
    * @param clients the clients to authorize, as in {@link ForwardAppendRequest}
@@ -128,8 +128,8 @@ public final class ForwardedMessages {
    * The header of the response to a multi-partition read. The record batches follow in the order of {@code parts} (see
    * {@link BinaryFrame}).
    *
-   * @param parts one result per requested position, omitting the last positions if the size limit was reached; null if
-   *     the responding broker does not support multi-partition reads
+   * @param parts one result per requested position, omitting the last positions if the size limit was reached; null
+   *     only in a malformed response
    */
   public record ForwardReadManyResponse(@Nullable List<Part> parts) {
     /** One partition's result, as in {@link ForwardReadResponse}. The error and message are null on success. */
