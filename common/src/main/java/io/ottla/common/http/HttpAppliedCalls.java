@@ -68,8 +68,7 @@ public final class HttpAppliedCalls implements AutoCloseable {
 
   private static boolean hasApplied(PeerResponse response, long index) {
     try {
-      // A broker of an earlier release lacks this endpoint and returns 404. Do not wait for that broker.
-      return response.status() == 404 || (response.ok() && response.json(AppliedResponse.class).index() >= index);
+      return response.ok() && response.json(AppliedResponse.class).index() >= index;
     } catch (IOException e) {
       return false;
     }

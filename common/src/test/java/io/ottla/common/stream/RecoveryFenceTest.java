@@ -65,7 +65,8 @@ class RecoveryFenceTest {
       call.respond(ByteBuffer.allocate(1));
     }).addTo(server);
 
-    CompletableFuture<PeerResponse> response = calling.to(new Endpoint("INTERNAL", "127.0.0.1", server.port())).call(KIND, PATIENCE, HeldMemory.unlimited(),
+    CompletableFuture<PeerResponse> response =
+        calling.to(new Endpoint("INTERNAL", "127.0.0.1", server.port())).call(KIND, PATIENCE, HeldMemory.unlimited(),
             ByteBuffer.allocate(1));
     if (callerEpoch == serverEpoch) {
       assertThat(response.join().ok()).isTrue();

@@ -21,10 +21,7 @@ import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
-/**
- * Brokers that say how far they have applied the metadata, and some that are slow, broken, absent, or of an earlier
- * release.
- */
+/** Brokers that report their applied metadata index, and brokers that are starting, slow, broken or absent. */
 class HttpAppliedCallsTest {
   private static final long LONG_MS = 5_000;
 
@@ -53,12 +50,12 @@ class HttpAppliedCallsTest {
   }
 
   @Test
-  void onlyAnEarlierReleaseCountsWithoutAnAnswer() {
+  void aBrokerWithoutAValidResponseHasNotAppliedTheEntry() {
     WireMockServer server = new WireMockServer(options().dynamicPort().bindAddress("127.0.0.1"));
     server.start();
     Endpoint there = at(server.port());
     try {
-      assertThat(answer(server, aResponse().withStatus(404))).isTrue();
+      assertThat(answer(server, aResponse().withStatus(404))).as("still starting").isFalse();
       assertThat(answer(server, aResponse().withStatus(503))).isFalse();
       assertThat(answer(server, aResponse().withBody("{\"index\":"))).isFalse();
       assertThat(answer(server, aResponse().withFault(Fault.CONNECTION_RESET_BY_PEER))).isFalse();

@@ -93,11 +93,13 @@ record ReplicaSamples(GoldenFile golden) {
         new FetchRequest.Session(13, 1, 3)));
     withBatches("fetch response " + form + " copy bytes",
         new FetchResponse(List.of(new FetchResponse.Partition(TOPIC_ID, 3, null, 8, 42, 10, null, LENGTH)), true, 7),
-        one -> binary ? BinaryHeaders.write(one) : ByteBuffer.wrap(BinaryFrame.head(one)), BinaryHeaders::fetchResponse);
+        one -> binary ? BinaryHeaders.write(one) : ByteBuffer.wrap(BinaryFrame.head(one)),
+        BinaryHeaders::fetchResponse);
 
     BiConsumer<String, FetchResponse.Partition> response = (name, sample) -> withBatches(
         "fetch response " + form + name, new FetchResponse(List.of(sample), true),
-        one -> binary ? BinaryHeaders.write(one) : ByteBuffer.wrap(BinaryFrame.head(one)), BinaryHeaders::fetchResponse);
+        one -> binary ? BinaryHeaders.write(one) : ByteBuffer.wrap(BinaryFrame.head(one)),
+        BinaryHeaders::fetchResponse);
     response.accept("", new FetchResponse.Partition(TOPIC_ID, 3, null, 8, 42, 10, null, LENGTH));
     response.accept(" removal horizon", new FetchResponse.Partition(TOPIC_ID, 3, null, 8, 42, 10, null, LENGTH, 31L));
     response.accept(" copy end", new FetchResponse.Partition(TOPIC_ID, 3, null, 8, 42, 10, null, LENGTH, null, 90L));
@@ -110,7 +112,8 @@ record ReplicaSamples(GoldenFile golden) {
   private void append(String form, boolean binary) {
     var items = List.of(new ForwardAppendRequest.Item(TOPIC_ID, 3, LENGTH));
     BiConsumer<String, ForwardAppendRequest> request = (name, sample) -> withBatches("append request " + form + name,
-        sample, one -> binary ? BinaryHeaders.write(one) : ByteBuffer.wrap(BinaryFrame.head(one)), BinaryHeaders::appendRequest);
+        sample, one -> binary ? BinaryHeaders.write(one) : ByteBuffer.wrap(BinaryFrame.head(one)),
+        BinaryHeaders::appendRequest);
     request.accept("", new ForwardAppendRequest(CLUSTER, 101, -1, 500, items, CLIENTS));
     request.accept(" without principals", new ForwardAppendRequest(CLUSTER, 101, 1, 500, items, null));
     request.accept(" of an atomic write", new ForwardAppendRequest(CLUSTER, 101, -1, 500, items, CLIENTS, "write"));
