@@ -134,14 +134,17 @@ final class PeriodicTasks {
       return Optional.empty();
     }
     List<MetadataRecord> records = new ArrayList<>();
-    if (FeatureControl.needsBootstrap(image)) {
-      records.addAll(FeatureControl.bootstrapRecords(settings.administrator()));
-    }
     settings.clusterConfigs().forEach((key, value) -> {
       if (image.clusterConfig(key).filter(stored -> isUsable(key, stored) || !isUsable(key, value)).isEmpty()) {
         records.add(new ConfigRecord(ConfigResource.CLUSTER, key, value));
       }
     });
+    if (FeatureControl.needsBootstrap(image)) {
+      if (records.isEmpty()) {
+        return Optional.empty(); // the bootstrap entry is the first one with settings
+      }
+      records.addAll(0, FeatureControl.bootstrapRecords(settings.administrator()));
+    }
     if (image.security().scram().seed().isEmpty()) {
       records.add(new ScramSeed(ScramControl.newSeed(random)));
     }
