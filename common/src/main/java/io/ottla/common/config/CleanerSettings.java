@@ -30,7 +30,6 @@ public record CleanerSettings(
     @Doc("The time in milliseconds between the checks for logs that are due for compaction.") int backoffMs,
     @Name("log.cleaner.absent.replica.timeout.ms") @DefaultValue("604800000") @Positive(message = "must be at least 1")
     @Doc("The time in milliseconds for which a leader keeps expired tombstones and transaction markers for a replica "
-        + "that does not fetch. A replica that returns later copies the partition again. Below metadata level 4, the "
-        + "leader waits indefinitely.")
+        + "that does not fetch. A replica that returns later copies the partition again.")
     long absentReplicaTimeoutMs) {}
 // @formatter:on

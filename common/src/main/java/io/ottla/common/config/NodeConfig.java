@@ -181,8 +181,7 @@ public record NodeConfig(
       @Name("num.replica.fetchers") @DefaultValue("0") @PositiveOrZero(message = "must be between 0 and 16")
       @Max(value = 16, message = "must be between 0 and 16")
       @Doc("The number of fetchers for the in-sync replicas that follow one leader. Replicas outside the ISR have as "
-          + "many again. 0 means a quarter of the CPUs, from 1 to 8, but at most four for each GiB of heap. "
-          + "Below metadata level 5, all share one fetcher.")
+          + "many again. 0 means a quarter of the CPUs, from 1 to 8, but at most four for each GiB of heap.")
       int replicaFetchers,
       @Name("log.segment.bytes") @DefaultValue("1073741824") @Positive(message = COUNT)
       @Doc("The size in bytes at which a partition log rolls to a new segment.") int segmentBytes,
@@ -275,7 +274,7 @@ public record NodeConfig(
       @Doc("The default number of partitions for new topics.") int partitions,
       @Name("auto.create.topics.enable") @DefaultValue("false")
       @Doc("Whether a topic is created with the defaults when a client first uses it. The client needs the CREATE "
-          + "permission. Requires metadata level 3.")
+          + "permission.")
       boolean autoCreate,
       @Name("unclean.leader.election.enable") @DefaultValue("false")
       @Doc("Whether a replica that may lack acknowledged records can be elected leader when no other replica is "

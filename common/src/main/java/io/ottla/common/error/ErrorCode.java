@@ -126,7 +126,7 @@ public enum ErrorCode {
   /** The document is not a JSON Schema that brokers can enforce. */
   INVALID_SCHEMA(Outcome.REFUSED, false),
   SCHEMA_NOT_FOUND(Outcome.REFUSED, false),
-  /** A topic cannot have a JSON Schema of its own and also be typed. Sent only from metadata level 4. */
+  /** A topic cannot have a JSON Schema of its own and also be typed. */
   TOPIC_SCHEMA_CONFLICT(Outcome.REFUSED, false),
   /** The cluster setting {@code delete.topic.enable} is false. */
   TOPIC_DELETION_DISABLED(Outcome.REFUSED, false),
@@ -179,11 +179,11 @@ public enum ErrorCode {
   INVALID_SUBJECT(Outcome.REFUSED, false),
   /** A schema, its subject or the registry would exceed a limit. */
   SCHEMA_TOO_LARGE(Outcome.REFUSED, false),
-  /** The bucket has not delivered a tiered record in time. Sent only from metadata level 4. */
+  /** The bucket has not delivered a tiered record in time. */
   REMOTE_STORAGE_UNAVAILABLE(Outcome.REFUSED, true),
-  /** A tiered record is being downloaded, and should arrive shortly. Sent only from metadata level 4. */
+  /** A tiered record is being downloaded, and should arrive shortly. */
   REMOTE_READ_PENDING(Outcome.REFUSED, true),
-  /** An object in the bucket is missing or corrupt. Sent only from metadata level 4. */
+  /** An object in the bucket is missing or corrupt. */
   REMOTE_OBJECT_CORRUPT(Outcome.REFUSED, false),
   /** The topic has {@code read.only}, or belongs to a mirror. */
   TOPIC_READ_ONLY(Outcome.REFUSED, false),

@@ -17,7 +17,7 @@ public record ConfigResource(Type type, String name) implements Comparable<Confi
     CLUSTER,
     BROKER,
     TOPIC,
-    /** Requires metadata level {@link MetadataLevel#RELEASE_0_3}. The group does not have to exist. */
+    /** The group does not have to exist. */
     GROUP
   }
 

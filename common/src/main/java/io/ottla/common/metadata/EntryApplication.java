@@ -13,7 +13,6 @@ import io.ottla.common.metadata.MetadataRecord.RegistryRecord;
 import io.ottla.common.metadata.MetadataRecord.RemoteRecord;
 import io.ottla.common.metadata.MetadataRecord.RemoveTopic;
 import io.ottla.common.metadata.MetadataRecord.SchemaRecord;
-import io.ottla.common.metadata.MetadataRecord.ScramRecord;
 import io.ottla.common.metadata.MetadataRecord.SecurityRecord;
 import io.ottla.common.metadata.MetadataRecord.TopicRecord;
 import io.ottla.common.metadata.MetadataRecord.UnregisterBroker;
@@ -25,7 +24,6 @@ import io.ottla.common.metadata.registry.RegistryEditor;
 import io.ottla.common.metadata.remote.RemoteImage;
 import io.ottla.common.metadata.settings.ShareGroupConfigs;
 import io.ottla.common.metadata.settings.TopicTyping;
-import io.ottla.common.security.ResourceType;
 import io.ottla.common.security.SecurityImage;
 import java.util.HashMap;
 import java.util.List;
@@ -179,8 +177,6 @@ final class EntryApplication {
   private void apply(PartitionRecord partition) {
     TopicImage topic = topic(partition.topicId(), partition);
     PartitionState state = partition.state();
-    require(level >= MetadataLevel.RELEASE_0_3 || !state.awaitsReports(),
-        "a quorum recovery is not supported at this metadata level", partition);
     boolean replaces = state.awaitsReports() && topic.partition(partition.partition())
         .filter(old -> old.leaderEpoch() < state.leaderEpoch() && old.partitionEpoch() < state.partitionEpoch())
         .isPresent();
@@ -209,8 +205,6 @@ final class EntryApplication {
     String value = config.value();
     require(resource.type() != ConfigResource.Type.TOPIC || topicIdsByName.containsKey(resource.name()),
         "unknown topic", config);
-    require(resource.type() != ConfigResource.Type.GROUP || level >= MetadataLevel.RELEASE_0_3,
-        "group settings are not supported at this metadata level", config);
     TreePMap<String, String> old = or(configs.get(resource), TreePMap.empty());
     TreePMap<String, String> updated = value == null ? old.minus(config.key()) : old.plus(config.key(), value);
     configs = updated.isEmpty() ? configs.minus(resource) : configs.plus(resource, updated);
@@ -222,26 +216,15 @@ final class EntryApplication {
   }
 
   private void apply(SchemaRecord schema) {
-    require(level >= MetadataLevel.KAFKA_PROTOCOL, "schemas are not supported at metadata level " + level, schema);
     TopicImage topic = topic(schema.topicId(), schema);
     int next = topic.schema().version() + (schema.document() == null ? 0 : 1);
-    require(schema.schemaVersion() == next || (schema.schemaVersion() > next && level >= MetadataLevel.RELEASE_0_3),
-        "schema version does not follow " + topic.schema().version(), schema);
+    require(schema.schemaVersion() >= next, "schema version does not follow " + topic.schema().version(), schema);
     touchedTopics.put(topic.id(), topic.withSchema(new TopicSchema(schema.schemaVersion(), schema.document())));
     changedConfigs.add(ConfigResource.topic(topic.name()));
   }
 
   private void apply(MetadataRecord.QueueRecord change) {
-    require(level >= MetadataLevel.KAFKA_PROTOCOL, "queues are not supported at metadata level " + level, change);
-    require(level >= MetadataLevel.RELEASE_0_3 || change.queue().owner() == null,
-        "owners of queues are not supported at metadata level " + level, change);
-    require(level >= MetadataLevel.RELEASE_0_3 || change.queue().deadLetterSecret() == null,
-        "signed dead letters are not supported at metadata level " + level, change);
     topic(change.queue().topicId(), change);
-    require(level >= MetadataLevel.RELEASE_0_3 || !change.queue().ofShareGroup(),
-        "share groups are not supported at metadata level " + level, change);
-    require(level >= MetadataLevel.RELEASE_0_4 || change.queue().holdsRetention(),
-        "queues without a retention hold are not supported at metadata level " + level, change);
     require(change.queue().ofShareGroup() || !queues.containsKey(change.queue().name())
         || queues.get(change.queue().name(), change.queue().topicId()) != null,
         "the name belongs to a queue of another topic", change);
@@ -263,18 +246,15 @@ final class EntryApplication {
   }
 
   private void apply(MetadataRecord.NextProducerId next) {
-    require(level >= MetadataLevel.RELEASE_0_3, "producer ids cannot be skipped at metadata level " + level, next);
     require(next.nextProducerId() > nextProducerId, "producer ids are already allocated up to " + nextProducerId, next);
     nextProducerId = next.nextProducerId();
   }
 
   private void apply(RemoteRecord change) {
-    require(level >= MetadataLevel.RELEASE_0_3, "tiered storage is not supported at this metadata level", change);
     remote = remote.apply(change, id -> TopicImage.partitionCount(knownTopic(id)));
   }
 
   private void apply(MirrorRecord change) {
-    require(level >= MetadataLevel.RELEASE_0_4, "mirrors are not supported at this metadata level", change);
     mirrors = mirrors.apply(change, id -> knownTopic(id) != null);
   }
 
@@ -285,14 +265,6 @@ final class EntryApplication {
   }
 
   private void apply(SecurityRecord change) {
-    require(level >= MetadataLevel.SECURITY, "security records are not supported at metadata level " + level, change);
-    require(level >= MetadataLevel.KAFKA_PROTOCOL || !(change instanceof ScramRecord),
-        "SCRAM records are not supported at metadata level " + level, change);
-    require(level >= MetadataLevel.RELEASE_0_3 || !(change instanceof MetadataRecord.EndSessions),
-        "sessions cannot be ended at metadata level " + level, change);
-    require(level >= MetadataLevel.RELEASE_0_3
-        || !(change instanceof MetadataRecord.AclRecord(var acl) && acl.type() == ResourceType.SUBJECT),
-        "ACLs on subjects are not supported at metadata level " + level, change);
     security = SecurityRecords.apply(security, change, index);
     if (change instanceof MetadataRecord.RemoveUser(String name)) {
       markOwnerDeleted(name);
@@ -300,7 +272,6 @@ final class EntryApplication {
   }
 
   private void apply(RegistryRecord change) {
-    require(level >= MetadataLevel.RELEASE_0_3, "the registry is not supported at metadata level " + level, change);
     if (registry == null) {
       registry = new RegistryEditor(before.registry(), index);
     }

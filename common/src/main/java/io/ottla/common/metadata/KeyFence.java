@@ -10,7 +10,6 @@ import org.jspecify.annotations.Nullable;
 /**
  * A fencing token for a request with an idempotency key whose partitions depend on the encoding of its record keys. A
  * leader rejects the request if the encoding has changed since, because a retry may already have used the new one.
- * Used from metadata level 4.
  *
  * @param metadataIndex the index of an image with which the keys have their encoding
  * @param subject the subject of the keys' schema, or null if the keys are not encoded

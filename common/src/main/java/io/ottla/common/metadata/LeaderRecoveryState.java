@@ -11,7 +11,7 @@ public enum LeaderRecoveryState {
   RECOVERING,
   /**
    * A {@link QuorumRecovery} has discarded the ISR and the ELR. The partition has no leader until the brokers have
-   * reported their logs. Requires metadata level {@link MetadataLevel#RELEASE_0_3}.
+   * reported their logs.
    */
   AWAITING_REPORTS
 }

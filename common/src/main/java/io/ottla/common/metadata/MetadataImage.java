@@ -235,7 +235,7 @@ public final class MetadataImage {
     return Long.parseLong(clusterConfig(key.clusterName()).orElse(key.defaultValue()));
   }
 
-  /** Returns the effective value of a cluster-only setting, regardless of the metadata level. */
+  /** Returns the effective value of a cluster-only setting. */
   public String clusterSetting(ConfigKey key) {
     return clusterConfig(key.name()).flatMap(key::canonical).orElse(key.defaultValue());
   }
@@ -274,9 +274,9 @@ public final class MetadataImage {
     return unusable;
   }
 
-  /** Returns the effective values of all settings that the metadata level supports, sorted by name. */
+  /** Returns the effective values of all settings, sorted by name. */
   public List<ConfigValue> topicConfigs(TopicImage topic) {
-    return TopicConfigs.supported(level()).stream()
+    return TopicConfigs.all().values().stream()
         .map(key -> effectiveValue(configs(ConfigResource.topic(topic.name())), key)).toList();
   }
 

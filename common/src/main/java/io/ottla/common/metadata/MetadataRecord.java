@@ -151,12 +151,11 @@ public sealed interface MetadataRecord {
 
   /**
    * Sets a topic's JSON Schema, or deletes the schema if {@code document} is null. A new document has the next version,
-   * and a deletion keeps the version. Requires metadata level {@link MetadataLevel#KAFKA_PROTOCOL} or higher. A quorum
-   * recovery skips versions.
+   * and a deletion keeps the version. A quorum recovery skips versions.
    */
   record SchemaRecord(UUID topicId, int schemaVersion, @Nullable String document) implements MetadataRecord {}
 
-  /** Creates or replaces a queue or a subscription. Requires metadata level {@link MetadataLevel#KAFKA_PROTOCOL}. */
+  /** Creates or replaces a queue or a subscription. */
   record QueueRecord(QueueDefinition queue) implements MetadataRecord {}
 
   /** @param topicId selects one of several queues with the name, or is null if there is only one */
@@ -172,7 +171,7 @@ public sealed interface MetadataRecord {
    */
   record ProducerIds(int brokerId, long brokerEpoch, long nextProducerId) implements MetadataRecord {}
 
-  /** Skips the producer ids of a restored cluster. Requires metadata level {@link MetadataLevel#RELEASE_0_3}. */
+  /** Skips the producer ids of a restored cluster. */
   record NextProducerId(long nextProducerId) implements MetadataRecord {}
 
   /**
@@ -181,7 +180,7 @@ public sealed interface MetadataRecord {
    */
   record FeatureLevel(String name, int level) implements MetadataRecord {}
 
-  /** A change to the schema registry. Requires metadata level {@link MetadataLevel#RELEASE_0_3}. */
+  /** A change to the schema registry. */
   sealed interface RegistryRecord extends MetadataRecord {}
 
   /** Adds a schema with an unused id, and raises the next id above it. Its first version follows in the same entry. */
@@ -237,7 +236,7 @@ public sealed interface MetadataRecord {
   /** Skips schema ids in a {@link QuorumRecovery} or a restore. */
   record NextSchemaId(long nextId) implements RegistryRecord {}
 
-  /** A change to the state of the bucket. Requires metadata level {@link MetadataLevel#RELEASE_0_3}. */
+  /** A change to the state of the bucket. */
   sealed interface RemoteRecord extends MetadataRecord {
     /** Starts a topic's use of the bucket, or raises its generation and keeps its logs. See {@link RemoteTopic}. */
     record Topic(UUID topicId, RemoteTopic.Kind kind, long generation, long initialGeneration,
@@ -275,7 +274,7 @@ public sealed interface MetadataRecord {
     record CompleteRestore(String clusterId) implements RemoteRecord {}
   }
 
-  /** A change to a mirror. Requires metadata level {@link MetadataLevel#RELEASE_0_4}. */
+  /** A change to a mirror. */
   sealed interface MirrorRecord extends MetadataRecord {
     /** Creates or replaces a mirror. */
     record Put(Mirror mirror) implements MirrorRecord {}
@@ -287,7 +286,7 @@ public sealed interface MetadataRecord {
     record Topic(MirrorTopic topic) implements MirrorRecord {}
   }
 
-  /** A change to users, API keys, ACLs or quotas. Requires metadata level {@link MetadataLevel#SECURITY} or higher. */
+  /** A change to users, API keys, ACLs or quotas. */
   sealed interface SecurityRecord extends MetadataRecord {}
 
   /** Creates or replaces a user. */
@@ -309,14 +308,13 @@ public sealed interface MetadataRecord {
   record QuotaRecord(QuotaEntity entity, String key, @Nullable Double value) implements SecurityRecord {}
 
   /**
-   * Ends the console sessions that began before the metadata index {@code notBefore}. Requires metadata level
-   * {@link MetadataLevel#RELEASE_0_3}.
+   * Ends the console sessions that began before the metadata index {@code notBefore}.
    *
    * @param userKey the {@link io.ottla.common.security.EndedSessions#keyOf key} of the user, or null for all users
    */
   record EndSessions(@Nullable String userKey, long notBefore) implements SecurityRecord {}
 
-  /** A change to SCRAM credentials. Requires metadata level {@link MetadataLevel#KAFKA_PROTOCOL} or higher. */
+  /** A change to SCRAM credentials. */
   sealed interface ScramRecord extends SecurityRecord {}
 
   /** Creates or replaces a SCRAM credential of an existing user or API key. */

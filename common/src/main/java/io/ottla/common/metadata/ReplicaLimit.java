@@ -6,8 +6,7 @@ import java.util.TreeMap;
 
 /**
  * The maximum number of replicas that a broker can host, derived from its heap size. The broker registers the limit as
- * an additional feature range. Controllers of every version store feature ranges, so the limit needs no new metadata
- * record.
+ * an additional feature range, so the limit needs no metadata record of its own.
  */
 public final class ReplicaLimit {
   private static final String NAME = "replica.count";
@@ -24,7 +23,7 @@ public final class ReplicaLimit {
     return features;
   }
 
-  /** Returns the replica limit in a broker's registered features, or the maximum int if an older broker has none. */
+  /** Returns the replica limit in a broker's registered features, or the maximum int if it was stored without one. */
   public static int of(Map<String, FeatureRange> features) {
     FeatureRange range = features.get(NAME);
     return range == null ? Integer.MAX_VALUE : range.max();

@@ -9,7 +9,7 @@ import java.util.stream.Stream;
 /**
  * A fence between a topic and the deleted topics that had its name. Kafka clients specify topics by name, so the leader
  * epochs of a name must never repeat: a client then detects that its position is invalid, as after a log truncation,
- * and a group coordinator can reject a commit of that position. Requires {@link MetadataLevel#RELEASE_0_3}.
+ * and a group coordinator can reject a commit of that position.
  *
  * <p>A deletion stores the next leader epoch of the name. At {@link #MAX_NAMES} names, the lowest epoch moves to an
  * entry that applies to all names without one. A topic that starts above epoch 0 stores its origin as a setting, in the
@@ -65,9 +65,6 @@ public record TopicOrigin(int firstLeaderEpoch, long metadataIndex) {
 
   /** Returns the records that belong in the entry that deletes a topic. */
   public static List<ConfigRecord> recordsOfDeletion(MetadataImage image, TopicImage topic) {
-    if (image.level() < MetadataLevel.RELEASE_0_3) {
-      return List.of();
-    }
     List<ConfigRecord> records = new ArrayList<>();
     Map<String, String> deleted = image.configs(DELETED);
     List<String> names = deleted.keySet().stream().filter(name -> !name.equals(OTHER_NAMES)).toList();

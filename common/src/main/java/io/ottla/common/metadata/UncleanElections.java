@@ -6,7 +6,7 @@ import java.util.Optional;
 /**
  * The highest leader epoch in which a partition of a topic has recovered from an unclean election. A log that ends in
  * an earlier epoch may hold the only copy of acknowledged records, even if its partition is fully in sync again. The
- * epoch is stored as a topic setting that clients can neither read nor change, from {@link MetadataLevel#RELEASE_0_3}.
+ * epoch is stored as a topic setting that clients can neither read nor change.
  */
 public final class UncleanElections {
   private static final String SETTING = "ottla.unclean.leader.epoch";
@@ -20,15 +20,15 @@ public final class UncleanElections {
     return leaderEpoch < stored(image, topic, SETTING);
   }
 
-  /** Returns the epoch of a partition's latest unclean election. Below level 5, only the topic's highest is known. */
+  /** Returns the epoch of a partition's latest unclean election. */
   public static int lastEpoch(MetadataImage image, TopicImage topic, int partition) {
-    return stored(image, topic, image.level() < MetadataLevel.RELEASE_0_4 ? SETTING : SETTING + "/" + partition);
+    return stored(image, topic, SETTING + "/" + partition);
   }
 
   /** Like {@link #recordOf}, for {@link #lastEpoch}. */
   public static Optional<ConfigRecord> recordOfPartition(MetadataImage image, TopicImage topic, int partition) {
     int epoch = topic.partitions().get(partition).leaderEpoch();
-    return image.level() < MetadataLevel.RELEASE_0_4 || lastEpoch(image, topic, partition) == epoch ? Optional.empty()
+    return lastEpoch(image, topic, partition) == epoch ? Optional.empty()
         : Optional.of(new ConfigRecord(ConfigResource.topic(topic.name()), SETTING + "/" + partition, "" + epoch));
   }
 
@@ -41,7 +41,7 @@ public final class UncleanElections {
    * record of an entry wins, so an entry must not lower the epoch of its earlier records.
    */
   public static Optional<ConfigRecord> recordOf(MetadataImage image, TopicImage topic, int leaderEpoch) {
-    return image.level() < MetadataLevel.RELEASE_0_3 || happenedAfter(image, topic, leaderEpoch - 1)
+    return happenedAfter(image, topic, leaderEpoch - 1)
         ? Optional.empty()
         : Optional.of(new ConfigRecord(ConfigResource.topic(topic.name()), SETTING, Integer.toString(leaderEpoch)));
   }

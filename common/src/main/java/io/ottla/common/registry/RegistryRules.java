@@ -3,7 +3,6 @@ package io.ottla.common.registry;
 import io.ottla.common.error.ErrorCode;
 import io.ottla.common.metadata.MetadataDelta;
 import io.ottla.common.metadata.MetadataImage;
-import io.ottla.common.metadata.MetadataLevel;
 import io.ottla.common.metadata.MetadataRecord;
 import io.ottla.common.metadata.MetadataRecord.RegistrySettingsRecord;
 import io.ottla.common.metadata.registry.RegistryConfig;
@@ -34,11 +33,6 @@ public final class RegistryRules {
   /** @throws OttlaException if the change is rejected */
   @SuppressWarnings("unchecked") // each case returns the response type that its request declares
   public static <R extends AdminResponse> RegistryChange<R> decide(MetadataImage image, RegistryRequest<R> request) {
-    if (image.level() < MetadataLevel.RELEASE_0_3) {
-      throw ErrorCode.UNSUPPORTED_LEVEL.exception("The schema registry requires " + MetadataLevel.FEATURE + " "
-          + MetadataLevel.RELEASE_0_3 + ", but the cluster has " + image.level()
-          + ". To raise the level, run: ottla features upgrade.");
-    }
     Optional.ofNullable(request.subject()).flatMap(SubjectNames::problem).ifPresent(problem -> {
       throw ErrorCode.INVALID_SUBJECT.exception(problem);
     });

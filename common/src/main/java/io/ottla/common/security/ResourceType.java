@@ -9,6 +9,6 @@ public enum ResourceType {
   /** A producer's transactional id. */
   TRANSACTIONAL_ID,
   USER,
-  /** A subject of the schema registry. Requires metadata level 4, and does not exist in the Kafka protocol. */
+  /** A subject of the schema registry. It does not exist in the Kafka protocol. */
   SUBJECT
 }

@@ -112,7 +112,7 @@ public final class QuorumMessages {
    *
    * @param clusterId the cluster that the data was exported from
    * @param security the request that re-creates the data in an empty cluster
-   * @param level the cluster's metadata level; controllers that predate level 3 omit it
+   * @param level the cluster's metadata level
    */
   public record CredentialsResponse(String clusterId, AlterSecurityRequest security, int level) {}
 
@@ -120,7 +120,7 @@ public final class QuorumMessages {
    * The response to {@code POST /cluster/v1/credentials}, which waits until the brokers have applied the change.
    *
    * @param metadataIndex the index of the metadata log entry that contains the change
-   * @param unconfirmedBrokers the unfenced brokers that did not confirm the change in time; older controllers omit it
+   * @param unconfirmedBrokers the unfenced brokers that did not confirm the change in time
    */
   public record CredentialsChanged(long metadataIndex, List<Integer> unconfirmedBrokers) {}
 }

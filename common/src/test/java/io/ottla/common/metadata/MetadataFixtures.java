@@ -105,7 +105,7 @@ public final class MetadataFixtures {
     records.add(new MetadataRecord.ConfigRecord(ConfigResource.topic("orders"), "retention.ms", "1000"));
     records.add(new MetadataRecord.ConfigRecord(ConfigResource.CLUSTER, "durability", null));
     records.add(new MetadataRecord.ProducerIds(4, 8, Long.MAX_VALUE));
-    records.add(new MetadataRecord.FeatureLevel(MetadataLevel.FEATURE, MetadataLevel.SECURITY));
+    records.add(new MetadataRecord.FeatureLevel(MetadataLevel.FEATURE, 2));
     records.addAll(oneOfEachOfSecurity());
     records.addAll(oneOfEachOfScram());
     records.add(new MetadataRecord.SchemaRecord(new UUID(7, 1), 3, "{\"title\": \"ä\"}"));

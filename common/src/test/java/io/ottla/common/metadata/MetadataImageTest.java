@@ -34,7 +34,7 @@ class MetadataImageTest {
     image = next(image, new ConfigRecord(ConfigResource.topic("orders"), "retention.ms", "1000"));
     assertThat(retention(image)).isEqualTo(new ConfigValue("retention.ms", "1000", ConfigValue.Source.TOPIC));
     assertThat(image.effectiveTopicConfigs(TOPIC)).containsEntry("retention.ms", "1000")
-        .containsEntry("cleanup.policy", "delete").hasSize(TopicConfigs.supported(image.level()).size());
+        .containsEntry("cleanup.policy", "delete").hasSize(TopicConfigs.all().size());
 
     image = next(image, new ConfigRecord(ConfigResource.topic("orders"), "retention.ms", null));
     assertThat(retention(image).source()).isEqualTo(ConfigValue.Source.CLUSTER);

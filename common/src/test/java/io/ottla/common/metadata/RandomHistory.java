@@ -248,10 +248,10 @@ public final class RandomHistory {
         .orElse(List.of());
   }
 
-  /** Users, keys, entries and quotas come and go, once the cluster has the level for them. */
+  /** Users, keys, entries and quotas come and go. The first call raises the level instead. */
   private List<MetadataRecord> security() {
-    if (now().level() < MetadataLevel.SECURITY) {
-      return List.of(new MetadataRecord.FeatureLevel(MetadataLevel.FEATURE, MetadataLevel.SECURITY));
+    if (now().level() < MetadataLevel.RELEASE_0_4) {
+      return List.of(new MetadataRecord.FeatureLevel(MetadataLevel.FEATURE, MetadataLevel.RELEASE_0_4));
     }
     List<MetadataRecord> records = new ArrayList<>(MetadataFixtures.oneOfEachOfSecurity());
     return records.subList(0, 1 + random.nextInt(records.size()));

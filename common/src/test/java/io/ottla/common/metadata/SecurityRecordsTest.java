@@ -30,7 +30,7 @@ import org.pcollections.TreePMap;
 
 class SecurityRecordsTest {
   private static final MetadataImage RAISED = next(MetadataImage.EMPTY,
-      new FeatureLevel(MetadataLevel.FEATURE, MetadataLevel.SECURITY));
+      new FeatureLevel(MetadataLevel.FEATURE, 2));
   private static final List<SecurityRecord> ALL = oneOfEachOfSecurity();
   private static final List<SecurityRecord> SCRAM = MetadataFixtures.oneOfEachOfScram();
 
@@ -77,11 +77,10 @@ class SecurityRecordsTest {
   }
 
   @Test
-  void endedSessionsRequireLevelFourAndSurviveASnapshot() throws IOException {
+  void endedSessionsSurviveASnapshot() throws IOException {
     MetadataRecord[] ends = {new EndSessions("a", 2), new EndSessions("b", 4), new EndSessions(null, 3),
         new EndSessions("b", 1)};
-    assertThatThrownBy(() -> next(RAISED, ends)).isInstanceOf(MetadataReplayException.class);
-    MetadataImage image = next(next(filled(), new FeatureLevel(MetadataLevel.FEATURE, 4)), ends);
+    MetadataImage image = next(filled(), ends);
     assertThat(image.security().changedAt()).isEqualTo(filled().index());
     ByteArrayOutputStream out = new ByteArrayOutputStream();
     ImageSnapshot.write(image, out);
@@ -110,7 +109,7 @@ class SecurityRecordsTest {
 
   /** A user and an API key with one SCRAM credential each. */
   private static MetadataImage withScram() {
-    return next(next(filled(), new FeatureLevel(MetadataLevel.FEATURE, MetadataLevel.KAFKA_PROTOCOL)),
+    return next(filled(),
         SCRAM.subList(0, 3).toArray(MetadataRecord[]::new));
   }
 
@@ -139,9 +138,7 @@ class SecurityRecordsTest {
   }
 
   @Test
-  void aScramCredentialNeedsLevelThreeAndAnOwner() {
-    assertThatThrownBy(() -> next(filled(), SCRAM.get(1))).isInstanceOf(MetadataReplayException.class)
-        .hasMessageContaining("SCRAM records are not supported at metadata level 2");
+  void aScramCredentialNeedsAnOwner() {
     assertThatThrownBy(() -> next(withScram(), new RemoveApiKey("k1"), SCRAM.get(2)))
         .isInstanceOf(MetadataReplayException.class).hasMessageContaining("unknown user or API key");
   }
@@ -149,12 +146,5 @@ class SecurityRecordsTest {
   @Test
   void theTextOfScramRecordsAndImagesHasNoSecret() {
     assertThat(SCRAM + " " + withScram().security()).doesNotContain("5eed", "c2FsdA", "c3RvcmVk", "c2VydmVy");
-  }
-
-  @Test
-  void recordsOfSecurityNeedTheirLevel() {
-    assertThatThrownBy(() -> next(MetadataImage.EMPTY, ALL.getFirst())).isInstanceOf(MetadataReplayException.class)
-        .hasMessageContaining("security records are not supported at metadata level 1")
-        .hasMessageNotContaining("pbkdf2");
   }
 }

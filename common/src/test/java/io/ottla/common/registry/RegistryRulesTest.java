@@ -4,16 +4,12 @@ import static io.ottla.common.registry.TestRegistry.schema;
 import static io.ottla.common.registry.TestRegistry.to;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.ottla.common.metadata.ConfigResource;
 import io.ottla.common.metadata.MetadataFixtures;
-import io.ottla.common.metadata.MetadataImage;
-import io.ottla.common.metadata.MetadataLevel;
 import io.ottla.common.metadata.MetadataRecord;
 import io.ottla.common.metadata.MetadataRecord.NextSchemaId;
 import io.ottla.common.metadata.MetadataRecord.SubjectVersionRecord;
-import io.ottla.common.metadata.MetadataReplayException;
 import io.ottla.common.metadata.registry.CompatibilityLevel;
 import io.ottla.common.metadata.registry.CompatibilityPolicy;
 import io.ottla.common.metadata.registry.EffectiveConfig;
@@ -26,8 +22,6 @@ import io.ottla.common.metadata.registry.SchemaType;
 import io.ottla.common.metadata.registry.StoredSchema;
 import io.ottla.common.metadata.registry.SubjectNames;
 import io.ottla.common.metadata.registry.SubjectVersion;
-import io.ottla.common.security.Acl;
-import io.ottla.common.security.ResourceType;
 import io.ottla.common.wire.admin.AlterRegistryConfigRequest;
 import io.ottla.common.wire.admin.DeleteSubjectRequest;
 import io.ottla.common.wire.admin.RaiseSchemaIdRequest;
@@ -340,18 +334,5 @@ class RegistryRulesTest {
     }
     registry.restart();
     assertThat(registry.state().schemas()).hasSize(10_000);
-  }
-
-  @Test
-  void theRegistryRequiresLevelFour() {
-    MetadataImage old =
-        MetadataFixtures.next(MetadataImage.EMPTY, new MetadataRecord.FeatureLevel(MetadataLevel.FEATURE, 3));
-    assertThatThrownBy(() -> RegistryRules.decide(old, registry.registration("a", schema("x"))))
-        .hasMessageContaining("metadata.level 4");
-    assertThatThrownBy(() -> MetadataFixtures.next(old, new NextSchemaId(5)))
-        .isInstanceOf(MetadataReplayException.class);
-    assertThatThrownBy(() -> MetadataFixtures.next(old, MetadataFixtures.oneOfEach().stream()
-        .filter(one -> one instanceof MetadataRecord.AclRecord(Acl acl) && acl.type() == ResourceType.SUBJECT)
-        .toArray(MetadataRecord[]::new))).hasMessageContaining("ACLs on subjects");
   }
 }

@@ -2,7 +2,6 @@ package io.ottla.controller.control;
 
 import io.ottla.common.metadata.MetadataDelta;
 import io.ottla.common.metadata.MetadataImage;
-import io.ottla.common.metadata.MetadataLevel;
 import io.ottla.common.metadata.MetadataRecord;
 import io.ottla.common.metadata.PartitionState;
 import io.ottla.common.wire.admin.BalanceRequest;
@@ -104,7 +103,6 @@ final class Balancer {
 
   /** Returns the input for the plan that an operator asks for, with the record that starts a run if it is wanted. */
   Decision<BalanceQuery> request(MetadataImage image, BalanceRequest request, long nowMs) {
-    FeatureControl.requireLevel(image, MetadataLevel.RELEASE_0_3, "Plans for repair and balancing");
     BalanceInput input = guard.input(image, BalanceSettings.of(image), Scope.LOAD, false, nowMs);
     if (!request.execute() || input.conditions().scope() == Scope.NOTHING) {
       return Decision.accept(List.of(), new BalanceQuery(input, BalanceRun.isRequested(image), 0), image.index());

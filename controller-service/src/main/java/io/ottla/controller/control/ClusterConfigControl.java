@@ -4,7 +4,6 @@ import io.ottla.common.error.ErrorCode;
 import io.ottla.common.error.OttlaException;
 import io.ottla.common.metadata.ConfigResource;
 import io.ottla.common.metadata.MetadataImage;
-import io.ottla.common.metadata.MetadataLevel;
 import io.ottla.common.metadata.MetadataRecord;
 import io.ottla.common.metadata.MetadataRecord.ConfigRecord;
 import io.ottla.common.metadata.settings.BalanceConfigs;
@@ -106,18 +105,8 @@ final class ClusterConfigControl {
               ? " is permanent: neither a request nor a restart changes the value that the cluster has stored."
               : " cannot be changed while the cluster is running."));
     }
-    if (ClusterConfigs.isReadOnly(name, image.level())) {
-      throw ErrorCode.INVALID_CONFIG
-          .exception("Configuration " + name + " cannot be changed below " + MetadataLevel.FEATURE
-              + " " + MetadataLevel.RELEASE_0_4
-              + ", even with a restart. To raise the level, run: ottla features upgrade.");
-    }
     if (value == null) {
       return null;
-    }
-    if (!ClusterConfigs.isSupported(name, image.level())) {
-      throw new OttlaException(ErrorCode.UNSUPPORTED_LEVEL, "Configuration " + name + " is not available at "
-          + MetadataLevel.FEATURE + " " + image.level() + ". To raise the level, run: ottla features upgrade.");
     }
     ClusterConfigs.problem(name, value).ifPresent(problem -> {
       throw new OttlaException(ErrorCode.INVALID_CONFIG, problem);

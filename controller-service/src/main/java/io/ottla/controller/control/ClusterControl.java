@@ -8,7 +8,6 @@ import io.ottla.common.metadata.InternalTopic;
 import io.ottla.common.metadata.LeaderRecoveryState;
 import io.ottla.common.metadata.MetadataDelta;
 import io.ottla.common.metadata.MetadataImage;
-import io.ottla.common.metadata.MetadataLevel;
 import io.ottla.common.metadata.MetadataRecord;
 import io.ottla.common.metadata.MetadataRecord.BrokerChange;
 import io.ottla.common.metadata.MetadataRecord.ConfigRecord;
@@ -284,10 +283,7 @@ public class ClusterControl {
       return (Decision<R>) switch (request) {
         case CreateTopicRequest create -> topics.create(image, active.lastRemovalIndex, create);
         case CreateOffsetsTopicRequest _ -> topics.createInternal(image, InternalTopic.OFFSETS);
-        case CreateTransactionTopicRequest _ -> {
-          FeatureControl.requireLevel(image, MetadataLevel.KAFKA_PROTOCOL, "Transactions");
-          yield topics.createInternal(image, InternalTopic.TRANSACTIONS);
-        }
+        case CreateTransactionTopicRequest _ -> topics.createInternal(image, InternalTopic.TRANSACTIONS);
         case AlterQueueRequest alter -> QueueControl.alter(image, alter, topics);
         case DeleteTopicRequest delete -> topics.delete(image, delete);
         case CreatePartitionsRequest create -> {

@@ -1,7 +1,6 @@
 package io.ottla.controller.control;
 
 import io.ottla.common.metadata.MetadataImage;
-import io.ottla.common.metadata.MetadataLevel;
 import io.ottla.common.metadata.MetadataRecord;
 import io.ottla.common.metadata.MetadataRecord.EndSessions;
 import io.ottla.common.security.EndedSessions;
@@ -20,7 +19,6 @@ final class ConsoleSessionControl {
   }
 
   static Decision<AlterTopicConfigsResponse> signOut(MetadataImage image, EndSessionsRequest request) {
-    FeatureControl.requireLevel(image, MetadataLevel.RELEASE_0_3, "Stored sign-outs");
     return image.security().endedSessions().includes(EndedSessions.keyOf(request.user()), request.signInIndex())
         ? Decision.accept(List.of(), new AlterTopicConfigsResponse(image.index()), image.index())
         : Decision.accept(end(image, Set.of(request.user())), new AlterTopicConfigsResponse(image.index() + 1),
@@ -28,13 +26,10 @@ final class ConsoleSessionControl {
   }
 
   /**
-   * Returns the records for the next entry that end all sessions of these users; none below level 4. At the limit, one
-   * mark for all users replaces the oldest marks. No session becomes valid again, but an even older one ends early.
+   * Returns the records for the next entry that end all sessions of these users. At the limit, one mark for all users
+   * replaces the oldest marks. No session becomes valid again, but an even older one ends early.
    */
   static List<MetadataRecord> end(MetadataImage image, Set<String> users) {
-    if (image.level() < MetadataLevel.RELEASE_0_3) {
-      return List.of();
-    }
     List<MetadataRecord> records = new ArrayList<>();
     EndedSessions ended = image.security().endedSessions();
     for (String user : users) {

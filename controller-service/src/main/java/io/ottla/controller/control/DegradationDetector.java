@@ -4,7 +4,6 @@ import io.ottla.common.metadata.BrokerRegistration;
 import io.ottla.common.metadata.Degradation;
 import io.ottla.common.metadata.MetadataDelta;
 import io.ottla.common.metadata.MetadataImage;
-import io.ottla.common.metadata.MetadataLevel;
 import io.ottla.common.metadata.MetadataRecord;
 import io.ottla.common.wire.broker.LatencyReport;
 import java.util.ArrayDeque;
@@ -108,7 +107,7 @@ final class DegradationDetector {
     }
     checkedMs = nowMs;
     brokers.values().forEach(one -> one.fencingsMs.removeIf(atMs -> nowMs - atMs > FENCING_WINDOW * periodMs));
-    return image.level() < MetadataLevel.RELEASE_0_4 ? Optional.empty() : decide(image, nowMs);
+    return decide(image, nowMs);
   }
 
   /** This controller has seen nothing during its own pause, so that time counts as neither slow nor healthy. */

@@ -1,7 +1,6 @@
 package io.ottla.controller.control;
 
 import io.ottla.common.metadata.MetadataImage;
-import io.ottla.common.metadata.MetadataLevel;
 import io.ottla.common.metadata.PartitionState;
 import io.ottla.common.metadata.TopicImage;
 import io.ottla.common.metadata.settings.ClusterConfigs;
@@ -25,8 +24,7 @@ record ElectionRules(IntPredicate active, IntPredicate unfenced, int configuredM
   /** Returns the rules that result from the topic's effective settings and the current broker states. */
   static ElectionRules of(MetadataImage image, TopicImage topic) {
     ElectionRules rules = new ElectionRules(image::isActive, id -> isUnfenced(image, id), image.configuredMinIsr(topic),
-        lastKnownLeaderMayLead(image, topic), anyReplicaMayLead(image, topic), image::isAvoided,
-        image.level() >= MetadataLevel.RELEASE_0_4);
+        lastKnownLeaderMayLead(image, topic), anyReplicaMayLead(image, topic), image::isAvoided, true);
     return rules.allowUnclean() && LostTiering.obstacle(image, topic).isPresent() ? rules.cleanOnly() : rules;
   }
 

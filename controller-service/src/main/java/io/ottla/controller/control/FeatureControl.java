@@ -96,20 +96,6 @@ final class FeatureControl {
     }
   }
 
-  /**
-   * Rejects a request that needs a higher level than the cluster has.
-   *
-   * @param feature the plural subject of the error message, such as "SCRAM credentials"
-   * @throws OttlaException UNSUPPORTED_LEVEL if the cluster's level is below {@code required}
-   */
-  static void requireLevel(MetadataImage image, int required, String feature) {
-    if (image.level() < required) {
-      throw new OttlaException(ErrorCode.UNSUPPORTED_LEVEL,
-          feature + " require " + MetadataLevel.FEATURE + " " + required
-              + ", but the cluster has " + image.level() + ". To raise the level, run: ottla features upgrade.");
-    }
-  }
-
   private static OttlaException unsupportedLevel(String message) {
     return new OttlaException(ErrorCode.UNSUPPORTED_LEVEL, message);
   }

@@ -4,7 +4,6 @@ import io.ottla.common.error.ErrorCode;
 import io.ottla.common.error.OttlaException;
 import io.ottla.common.metadata.ConfigResource;
 import io.ottla.common.metadata.MetadataImage;
-import io.ottla.common.metadata.MetadataLevel;
 import io.ottla.common.metadata.MetadataRecord.ConfigRecord;
 import io.ottla.common.metadata.settings.TopicConfigs;
 import java.util.HashSet;
@@ -41,10 +40,9 @@ final class ManualAssignment {
   /** Returns the record that keeps the balancer from undoing a manual assignment, or empty if none is needed. */
   static Optional<ConfigRecord> recordOfExclusion(MetadataImage image, String topic) {
     ConfigResource resource = ConfigResource.topic(topic);
-    return image.level() < MetadataLevel.RELEASE_0_3
-        || "false".equals(image.configs(resource).get(TopicConfigs.REPLICA_BALANCE_ENABLE))
-            ? Optional.empty()
-            : Optional.of(new ConfigRecord(resource, TopicConfigs.REPLICA_BALANCE_ENABLE, "false"));
+    return "false".equals(image.configs(resource).get(TopicConfigs.REPLICA_BALANCE_ENABLE))
+        ? Optional.empty()
+        : Optional.of(new ConfigRecord(resource, TopicConfigs.REPLICA_BALANCE_ENABLE, "false"));
   }
 
   private static void checkPartition(MetadataImage image, int number, List<Integer> replicas, int replicationFactor) {

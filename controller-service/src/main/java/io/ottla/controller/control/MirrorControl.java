@@ -4,7 +4,6 @@ import io.ottla.common.error.ErrorCode;
 import io.ottla.common.error.OttlaException;
 import io.ottla.common.metadata.ConfigResource;
 import io.ottla.common.metadata.MetadataImage;
-import io.ottla.common.metadata.MetadataLevel;
 import io.ottla.common.metadata.MetadataRecord;
 import io.ottla.common.metadata.MetadataRecord.ConfigRecord;
 import io.ottla.common.metadata.MetadataRecord.MirrorRecord;
@@ -37,7 +36,6 @@ final class MirrorControl {
   }
 
   static Decision<AlterTopicConfigsResponse> decide(MetadataImage image, MirrorRequest request, TopicControl topics) {
-    FeatureControl.requireLevel(image, MetadataLevel.RELEASE_0_4, "Mirrors");
     MirrorImage mirrors = image.mirrors();
     List<MetadataRecord> records = switch (request) {
       case MirrorRequest.Put(Mirror mirror) -> put(mirrors, mirror);

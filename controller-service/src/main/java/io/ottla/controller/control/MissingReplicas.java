@@ -4,7 +4,6 @@ import io.ottla.common.error.ErrorCode;
 import io.ottla.common.error.OttlaException;
 import io.ottla.common.metadata.ConfigResource;
 import io.ottla.common.metadata.MetadataImage;
-import io.ottla.common.metadata.MetadataLevel;
 import io.ottla.common.metadata.MetadataRecord;
 import io.ottla.common.metadata.MetadataRecord.ConfigRecord;
 import io.ottla.common.metadata.PartitionState;
@@ -33,7 +32,7 @@ final class MissingReplicas {
 
   /** Returns the record that belongs in the entry which creates a topic, if the topic gets too few replicas. */
   static Optional<ConfigRecord> recordOfCreation(MetadataImage image, String topic, int wanted, int actual) {
-    return actual < wanted && image.level() >= MetadataLevel.RELEASE_0_3
+    return actual < wanted
         ? Optional.of(new ConfigRecord(ConfigResource.topic(topic), SETTING, Integer.toString(wanted)))
         : Optional.empty();
   }
@@ -54,7 +53,6 @@ final class MissingReplicas {
 
   /** Stores a higher factor for a topic, provided that all its replicas can be placed now. */
   static Decision<AlterTopicConfigsResponse> raise(MetadataImage image, RaiseReplicationFactorRequest request) {
-    FeatureControl.requireLevel(image, MetadataLevel.RELEASE_0_4, "Changes of the replication factor");
     TopicImage topic = TopicControl.require(image, request.topic());
     int factor = request.replicationFactor();
     int present = topic.partitions().getFirst().target().size();

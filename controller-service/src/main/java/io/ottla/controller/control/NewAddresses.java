@@ -4,7 +4,6 @@ import io.ottla.common.metadata.BrokerRegistration;
 import io.ottla.common.metadata.ConfigResource;
 import io.ottla.common.metadata.Endpoint;
 import io.ottla.common.metadata.MetadataImage;
-import io.ottla.common.metadata.MetadataLevel;
 import io.ottla.common.metadata.MetadataRecord;
 import io.ottla.common.metadata.MetadataRecord.ConfigRecord;
 import java.util.Optional;
@@ -20,13 +19,12 @@ final class NewAddresses {
   }
 
   static boolean needsVerification(MetadataImage image, BrokerRegistration broker) {
-    return image.level() >= MetadataLevel.RELEASE_0_4
-        && (broker.lastActiveEpoch() == BrokerRegistration.NEVER_ACTIVE || isMarked(image, broker.brokerId()));
+    return broker.lastActiveEpoch() == BrokerRegistration.NEVER_ACTIVE || isMarked(image, broker.brokerId());
   }
 
   static Optional<MetadataRecord> recordOfRegistration(MetadataImage image, RegisterBrokerCommand command) {
     int id = command.brokerId();
-    return image.broker(id).filter(_ -> image.level() >= MetadataLevel.RELEASE_0_4 && !isMarked(image, id))
+    return image.broker(id).filter(_ -> !isMarked(image, id))
         .flatMap(old -> old.endpoint(Endpoint.INTERNAL)).filter(old -> !command.endpoints().contains(old))
         .map(_ -> new ConfigRecord(CHANGED, Integer.toString(id), "true"));
   }

@@ -8,7 +8,6 @@ import io.ottla.common.error.ErrorCode;
 import io.ottla.common.metadata.ConfigResource;
 import io.ottla.common.metadata.InternalTopic;
 import io.ottla.common.metadata.MetadataImage;
-import io.ottla.common.metadata.MetadataLevel;
 import io.ottla.common.metadata.MetadataRecord;
 import io.ottla.common.metadata.queue.QueueDefinition;
 import io.ottla.common.metadata.queue.QueueKind;
@@ -33,7 +32,6 @@ final class QueueControl {
 
   static Decision<AlterTopicConfigsResponse> alter(MetadataImage image, AlterQueueRequest request,
       TopicControl topics) {
-    FeatureControl.requireLevel(image, MetadataLevel.KAFKA_PROTOCOL, "Queues");
     QueueDefinition next = request.definition();
     QueueDefinition current = image.queues().get(next.name(), next.topicId());
     List<QueueDefinition> named = image.queues().named(next.name());
@@ -60,24 +58,6 @@ final class QueueControl {
       requireValidJoin(image, request);
     } else if (current == null || !hasSameOwnerAndSettings(current, next)) {
       throw ErrorCode.INVALID_REQUEST.exception("Only PUT can set the owner or the settings of " + next.name() + ".");
-    }
-    if (next.deadLetterSecret() != null) {
-      FeatureControl.requireLevel(image, MetadataLevel.RELEASE_0_3, "Signed dead letters");
-    }
-    if (next.generations() != null) {
-      FeatureControl.requireLevel(image, MetadataLevel.RELEASE_0_3, "Seeks that keep a part of a queue's state");
-    }
-    if (next.settings().ordered() || next.settings().filter() != null || next.pausedNow()) {
-      FeatureControl.requireLevel(image, MetadataLevel.RELEASE_0_3, "Ordered, filtered and paused queues");
-    }
-    if (next.webhook() != null && (next.webhook().rateLimitPerSecond() != null || next.webhook().headers() != null)) {
-      FeatureControl.requireLevel(image, MetadataLevel.RELEASE_0_3, "Rate limits and headers of subscriptions");
-    }
-    if (next.ofShareGroup()) {
-      FeatureControl.requireLevel(image, MetadataLevel.RELEASE_0_3, "Share groups");
-    }
-    if (!next.holdsRetention()) {
-      FeatureControl.requireLevel(image, MetadataLevel.RELEASE_0_4, "Queues without a retention hold");
     }
     requireWithinLimits(image, next);
     List<MetadataRecord> records = new ArrayList<>(topics.createInternal(image, InternalTopic.QUEUES).records());
@@ -111,7 +91,6 @@ final class QueueControl {
     if (owner == null) {
       return;
     }
-    FeatureControl.requireLevel(image, MetadataLevel.RELEASE_0_3, "Owners of queues");
     if (!owner.equals(QueueOwner.of(owner.caller(), image.security()))) {
       throw ErrorCode.INVALID_UPDATE_VERSION
           .exception("User " + owner.userName() + " was created or deleted concurrently. Retry the request.");

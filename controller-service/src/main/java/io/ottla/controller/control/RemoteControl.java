@@ -2,7 +2,6 @@ package io.ottla.controller.control;
 
 import io.ottla.common.error.ErrorCode;
 import io.ottla.common.metadata.MetadataImage;
-import io.ottla.common.metadata.MetadataLevel;
 import io.ottla.common.metadata.MetadataRecord;
 import io.ottla.common.metadata.MetadataRecord.RemoteRecord;
 import io.ottla.common.metadata.remote.BucketIdentity;
@@ -38,7 +37,6 @@ final class RemoteControl {
 
   /** @param removedUpTo a metadata log index after which no topic has been deleted */
   static Decision<?> decide(MetadataImage image, RemoteRequest<?> request, TopicControl topics, long removedUpTo) {
-    FeatureControl.requireLevel(image, MetadataLevel.RELEASE_0_3, "Requests about tiered storage");
     return switch (request) {
       case CommitRemoteLogsRequest commit -> RemoteLogControl.commit(image, commit);
       case FinishRemoteDeletionRequest finish -> finish(image, finish);

@@ -3,7 +3,6 @@ package io.ottla.controller.control;
 import io.ottla.common.error.ErrorCode;
 import io.ottla.common.metadata.ConfigResource;
 import io.ottla.common.metadata.MetadataImage;
-import io.ottla.common.metadata.MetadataLevel;
 import io.ottla.common.metadata.MetadataRecord;
 import io.ottla.common.metadata.MetadataRecord.ConfigRecord;
 import io.ottla.common.metadata.settings.BrokerConfigs;
@@ -32,11 +31,10 @@ final class ResourceConfigControl {
   }
 
   static Decision<AlterTopicConfigsResponse> alter(MetadataImage image, AlterResourceConfigsRequest request) {
-    FeatureControl.requireLevel(image, MetadataLevel.RELEASE_0_3, "Settings for one group or broker");
     ConfigResource resource = new ConfigResource(request.type(), request.name());
     List<ConfigKey> keys = switch (resource.type()) {
-      case GROUP -> GroupConfigs.supported(image.level());
-      case BROKER -> BrokerConfigs.supported(image.level());
+      case GROUP -> GroupConfigs.all();
+      case BROKER -> BrokerConfigs.all();
       case CLUSTER, TOPIC -> throw ErrorCode.INVALID_REQUEST.exception("The resource must be a group or a broker.");
     };
     Map<String, String> stored = image.configs(resource);

@@ -4,7 +4,6 @@ import io.ottla.common.error.ErrorCode;
 import io.ottla.common.error.OttlaException;
 import io.ottla.common.metadata.MetadataDelta;
 import io.ottla.common.metadata.MetadataImage;
-import io.ottla.common.metadata.MetadataLevel;
 import io.ottla.common.metadata.MetadataRecord;
 import io.ottla.common.metadata.MetadataRecord.RemoveScramCredential;
 import io.ottla.common.metadata.MetadataRecord.RemoveUser;
@@ -42,9 +41,8 @@ final class ScramControl {
   /** Returns the records that follow {@code earlier}, which are the records for the other parts of the request. */
   static List<MetadataRecord> alter(MetadataImage image, List<MetadataRecord> earlier, AlterSecurityRequest request,
       RandomSource random) {
-    if (!request.newScramCredentials().isEmpty() || !request.removedScramCredentials().isEmpty()) {
-      FeatureControl.requireLevel(image, MetadataLevel.KAFKA_PROTOCOL, "SCRAM credentials");
-    } else if (request.users().isEmpty()) {
+    if (request.users().isEmpty() && request.newScramCredentials().isEmpty()
+        && request.removedScramCredentials().isEmpty()) {
       return List.of();
     }
     ScramControl control =

@@ -4,7 +4,6 @@ import io.ottla.common.error.ErrorCode;
 import io.ottla.common.error.OttlaException;
 import io.ottla.common.metadata.MetadataDelta;
 import io.ottla.common.metadata.MetadataImage;
-import io.ottla.common.metadata.MetadataLevel;
 import io.ottla.common.metadata.MetadataRecord;
 import io.ottla.common.metadata.MetadataRecord.AclRecord;
 import io.ottla.common.metadata.MetadataRecord.ApiKeyRecord;
@@ -48,7 +47,6 @@ final class SecurityControl {
 
   static Decision<AlterTopicConfigsResponse> alter(MetadataImage image, AlterSecurityRequest request,
       RandomSource random) {
-    FeatureControl.requireLevel(image, MetadataLevel.SECURITY, "Users, API keys, ACLs and quotas");
     return new SecurityControl(image).alter(request, random);
   }
 
@@ -75,9 +73,6 @@ final class SecurityControl {
     }
     request.removedKeys().stream().filter(security.keys()::containsKey).map(RemoveApiKey::new).forEach(records::add);
     for (Acl acl : request.newAcls()) {
-      if (acl.type() == ResourceType.SUBJECT) {
-        FeatureControl.requireLevel(image, MetadataLevel.RELEASE_0_3, "ACLs on subjects");
-      }
       if (!request.restoring()) {
         SecurityRules.requireNone(AclMistakes.inScope(acl));
       }

@@ -62,7 +62,6 @@ final class TopicConfigControl {
       apply(wanted, ListChanges.resolve(change, TopicConfigs.key(change.name()),
           key -> image.topicConfig(found, key.name()).value()));
       if (change.value() != null) {
-        requireSupported(image, change.name());
         given.add(change.name());
       }
     }
@@ -133,12 +132,6 @@ final class TopicConfigControl {
       Map<String, String> wanted) {
     String value = wanted.get(name);
     return !Objects.equals(value, stored.get(name)) && !image.topicConfig(topic, name).value().equals(value);
-  }
-
-  /** Rejects a setting that a node of an older version, which the metadata level still admits, would ignore. */
-  static void requireSupported(MetadataImage image, String name) {
-    TopicConfigs.key(name)
-        .ifPresent(key -> FeatureControl.requireLevel(image, key.level(), "Values for the topic setting " + name));
   }
 
   private static void apply(SortedMap<String, String> configs, Change change) {

@@ -6,7 +6,6 @@ import io.ottla.common.metadata.BrokerRegistration;
 import io.ottla.common.metadata.ConfigResource;
 import io.ottla.common.metadata.InternalTopic;
 import io.ottla.common.metadata.MetadataImage;
-import io.ottla.common.metadata.MetadataLevel;
 import io.ottla.common.metadata.MetadataRecord;
 import io.ottla.common.metadata.MetadataRecord.ConfigRecord;
 import io.ottla.common.metadata.MetadataRecord.PartitionRecord;
@@ -209,10 +208,8 @@ final class TopicControl {
     for (List<Integer> replicas : assignments) {
       records.add(new PartitionRecord(found.id(), present + records.size(), created(image, replicas, leaderEpoch)));
     }
-    if (image.level() >= MetadataLevel.KAFKA_PROTOCOL) {
-      records.add(PartitionCountHistory.recordOfGrowth(image, found,
-          Objects.requireNonNullElse(request.timeMs(), PartitionCountHistory.UNKNOWN_TIME)));
-    }
+    records.add(PartitionCountHistory.recordOfGrowth(image, found,
+        Objects.requireNonNullElse(request.timeMs(), PartitionCountHistory.UNKNOWN_TIME)));
     if (request.assignments() != null) {
       ManualAssignment.recordOfExclusion(image, found.name()).ifPresent(records::add);
     }
@@ -373,7 +370,6 @@ final class TopicControl {
       TopicConfigs.problem(name, value).ifPresent(problem -> {
         throw new OttlaException(ErrorCode.INVALID_CONFIG, problem);
       });
-      TopicConfigControl.requireSupported(image, name);
       configs.put(name, TopicConfigs.canonical(name, value));
     });
     if (!request.capMinIsr()) {

@@ -4,7 +4,6 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.ottla.common.error.ErrorCode;
 import io.ottla.common.metadata.MetadataImage;
-import io.ottla.common.metadata.MetadataLevel;
 import io.ottla.common.metadata.MetadataRecord.SchemaRecord;
 import io.ottla.common.metadata.TopicImage;
 import io.ottla.common.metadata.TopicSchema;
@@ -22,7 +21,6 @@ final class TopicSchemaControl {
   }
 
   static Decision<AlterTopicSchemaResponse> alter(MetadataImage image, AlterTopicSchemaRequest request) {
-    FeatureControl.requireLevel(image, MetadataLevel.KAFKA_PROTOCOL, "Topic schemas");
     TopicImage topic = TopicControl.require(image, request.topic());
     String document = request.document();
     int version = topic.schema().version();

@@ -14,6 +14,7 @@ import io.ottla.controller.raft.Voter;
 import io.ottla.controller.raft.VoterSet;
 import java.io.IOException;
 import java.util.List;
+import java.util.Objects;
 import java.util.UUID;
 import org.jspecify.annotations.Nullable;
 
@@ -26,11 +27,11 @@ public final class FormationWire {
    * The response to {@code GET /raft/v1/identity}, with which controllers identify each other during cluster bootstrap.
    *
    * @param formatted whether the controller already belongs to a cluster
-   * @param metadataLevels the levels that the controller supports; null if its version predates metadata levels
+   * @param metadataLevels the levels that the controller supports
    */
   public record Identity(int nodeId, UUID directoryId, boolean formatted, String stage, long ballot,
       @Nullable String configuredClusterId, List<QuorumMember> initialVoters, @Nullable String clusterId,
-      @Nullable List<VoterWire> voters, @Nullable FeatureRange metadataLevels,
+      @Nullable List<VoterWire> voters, FeatureRange metadataLevels,
       @JsonInclude(JsonInclude.Include.NON_DEFAULT) long recoveryEpoch,
       @JsonInclude(JsonInclude.Include.NON_NULL) @Nullable RecoveryIdentity recovery) {
     public static Identity of(PeerIdentity identity) {
@@ -46,7 +47,7 @@ public final class FormationWire {
       try {
         return new PeerIdentity(nodeId, directoryId, FormationStage.valueOf(stage), ballot, configuredClusterId,
             initialVoters, clusterId, voters == null ? null : voterSet(voters),
-            metadataLevels == null ? MetadataLevel.BEFORE_LEVELS : metadataLevels, recoveryEpoch, recovery);
+            Objects.requireNonNull(metadataLevels, "metadataLevels"), recoveryEpoch, recovery);
       } catch (IllegalArgumentException | NullPointerException e) {
         throw new IOException("invalid controller identity: " + e.getMessage(), e);
       }
@@ -56,21 +57,12 @@ public final class FormationWire {
   /**
    * The request body of {@code POST /raft/v1/formation/prepare} and {@code /commit}: a proposed initial quorum.
    *
-   * @param metadataLevels the levels that the bootstrap coordinator supports; null if its version predates metadata
-   *     levels
+   * @param metadataLevels the levels that the bootstrap coordinator supports
    */
-  public record Quorum(long ballot, String clusterId, List<VoterWire> voters, @Nullable FeatureRange metadataLevels) {
+  public record Quorum(long ballot, String clusterId, List<VoterWire> voters, FeatureRange metadataLevels) {
     public static Quorum of(Proposal proposal) {
       return new Quorum(proposal.ballot(), proposal.clusterId(), members(proposal.voters().voters()),
           MetadataLevel.SUPPORTED);
-    }
-
-    /**
-     * Returns whether the controller that proposed this quorum supports exactly the given metadata levels. The receiver
-     * must check this, because an older proposer does not compare levels and would form a quorum of mixed versions.
-     */
-    public boolean hasLevelsOf(FeatureRange own) {
-      return own.equals(metadataLevels == null ? MetadataLevel.BEFORE_LEVELS : metadataLevels);
     }
 
     /** Throws {@link IOException} if a field is missing or invalid. */

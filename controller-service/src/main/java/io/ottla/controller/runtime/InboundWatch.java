@@ -1,7 +1,6 @@
 package io.ottla.controller.runtime;
 
 import io.ottla.common.metadata.MetadataImage;
-import io.ottla.common.metadata.MetadataLevel;
 import io.ottla.common.metadata.settings.DegradationConfigs;
 import io.ottla.controller.control.ControlSettings;
 
@@ -38,8 +37,7 @@ public final class InboundWatch {
     if (silent || !active) {
       sinceMs = nowMs;
     }
-    return active && silent && image.level() >= MetadataLevel.RELEASE_0_4
-        && Boolean.parseBoolean(image.clusterSetting(DegradationConfigs.ENABLE))
+    return active && silent && Boolean.parseBoolean(image.clusterSetting(DegradationConfigs.ENABLE))
         && image.brokers().keySet().stream().filter(id -> id != selfId && image.isActive(id))
             .count() >= MIN_SILENT_BROKERS;
   }

@@ -474,9 +474,10 @@ final class ControllerQuorumTest {
   }
 
   @Test
-  void controllerAgreesToNoQuorumThatOneFromBeforeLevelsProposes() throws Exception {
+  void aControllerAgreesToNoQuorumThatAnotherVersionProposes() throws Exception {
     start(2);
     Map<String, Object> proposal = Map.of("ballot", 1, "clusterId", "c",
+        "metadataLevels", Map.of("min", 1, "max", 5),
         "voters", List.of(Map.of("nodeId", 1, "directoryId", new UUID(1, 1), "host", "127.0.0.1", "port", port(1))));
     PeerResponse answer = PeerClient.await(client(2).postJson("/raft/v1/formation/prepare", proposal, CALL));
     assertThat(answer.json(PrepareResponse.class).reason()).contains("a different version");

@@ -2,13 +2,10 @@ package io.ottla.controller.control;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.ottla.common.metadata.MetadataDelta;
 import io.ottla.common.metadata.MetadataImage;
-import io.ottla.common.metadata.MetadataLevel;
 import io.ottla.common.metadata.MetadataRecord;
-import io.ottla.common.metadata.MetadataRecord.FeatureLevel;
 import io.ottla.common.security.EndedSessions;
 import io.ottla.common.wire.WireJson;
 import io.ottla.common.wire.admin.AdminCall;
@@ -25,14 +22,10 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 class ConsoleSessionControlTest {
-  private MetadataImage image = MetadataImage.EMPTY;
+  private MetadataImage image = MetadataDelta.apply(MetadataImage.EMPTY, 1, 1, List.of());
 
   private void append(List<MetadataRecord> records) {
     image = MetadataDelta.apply(image, image.index() + 1, 1, records);
-  }
-
-  private void raise(int level) {
-    append(List.of(new FeatureLevel(MetadataLevel.FEATURE, level)));
   }
 
   private void alice(UserAction action, boolean enabled) {
@@ -50,7 +43,6 @@ class ConsoleSessionControlTest {
 
   @Test
   void aSignOutEndsTheUsersEarlierSessionsAndItsRetrySparesLaterOnes() {
-    raise(4);
     long first = image.index();
     signOut("alice", first);
     long second = image.index();
@@ -61,20 +53,18 @@ class ConsoleSessionControlTest {
   }
 
   @ParameterizedTest
-  @CsvSource({"UPDATE, 4, true", "DELETE, 4, true", "UPDATE, 3, false"})
-  void aSessionStaysEndedWhenItsDisabledUserIsEnabledOrDeleted(UserAction action, int level, boolean ended) {
-    raise(level);
+  @CsvSource({"UPDATE", "DELETE"})
+  void aSessionStaysEndedWhenItsDisabledUserIsEnabledOrDeleted(UserAction action) {
     alice(UserAction.CREATE, true);
     long signIn = image.index();
     alice(UserAction.UPDATE, false);
     alice(action, true);
-    assertThat(hasEnded("alice", signIn)).isEqualTo(ended);
+    assertThat(hasEnded("alice", signIn)).isTrue();
     assertThat(hasEnded("alice", image.index())).isFalse();
   }
 
   @Test
   void anyNumberOfSignOutsKeepsTheMetadataBoundedAndRevivesNoSession() {
-    raise(4);
     long start = image.index();
     int users = ConsoleSessionControl.MAX_USERS + 300;
     for (int user = 0; user < users; user++) {
@@ -88,14 +78,12 @@ class ConsoleSessionControlTest {
   }
 
   @Test
-  void theRequestHasAFixedFormAndRequiresLevelFour() throws IOException {
+  void theRequestHasAFixedForm() throws IOException {
     EndSessionsRequest request = new EndSessionsRequest("alice", 7);
     String json = "{\"user\":\"alice\",\"signInIndex\":7}";
     assertThat(AdminCall.of(request).path()).isEqualTo("/cluster/v1/sessions/end");
     assertThat(new String(WireJson.write(request), UTF_8)).isEqualTo(json);
     assertThat(WireJson.read(json.getBytes(UTF_8), EndSessionsRequest.class)).isEqualTo(request);
-    raise(3);
-    assertThatThrownBy(() -> signOut("alice", 1)).hasMessageContaining("metadata.level 4");
   }
 
   @Test
@@ -104,7 +92,7 @@ class ConsoleSessionControlTest {
         ControlSettings.of(TestCluster.CLUSTER, new TreeMap<>(Map.of("durability", "sync")), TestCluster.SESSION_MS),
         new SeededSource(1));
     control.activate(0);
-    control.appended(image.index() + 1, 1, control.nextPeriodicTask(0).orElseThrow().records(), 0);
+    control.appended(1, 1, control.nextPeriodicTask(0).orElseThrow().records(), 0);
     assertThat(control.speculative().security().scram().seed()).hasSize(64);
     assertThat(control.nextPeriodicTask(1)).isEmpty();
     assertThat(AlterSecurityRequest.recreating(control.speculative().security()))

@@ -58,7 +58,7 @@ class MetadataLimitsTest {
   }
 
   @Test
-  void anOlderBrokerHasNoReplicaLimit() {
+  void aStoredRegistrationWithoutAReplicaLimitIsUnlimited() {
     register(MetadataLevel.FEATURES);
     create("a", 9_000);
     assertThat(image.topic("a")).isPresent();
@@ -72,7 +72,6 @@ class MetadataLimitsTest {
 
   @Test
   void securityMetadataAboveTheLimitCanChangeAndShrinkButNotGrow() {
-    apply(List.of(new MetadataRecord.FeatureLevel(MetadataLevel.FEATURE, MetadataLevel.SECURITY)));
     quota("alice", 1.0);
     apply(List.of(new MetadataRecord.QuotaRecord(
         new QuotaEntity("x".repeat((int) SecuritySize.MAX_CHARACTERS), null, null), "request_rate", 1.0)));

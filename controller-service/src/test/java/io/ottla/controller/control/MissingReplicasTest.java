@@ -4,7 +4,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.ottla.common.error.ErrorCode;
 import io.ottla.common.metadata.ConfigResource;
-import io.ottla.common.metadata.MetadataImage;
 import io.ottla.common.metadata.MetadataRecord;
 import io.ottla.common.metadata.PartitionState;
 import io.ottla.common.metadata.TopicImage;
@@ -152,11 +151,6 @@ class MissingReplicasTest {
     cluster.run(cluster.control
         .administer(new ReassignPartitionsRequest(List.of(new ReassignPartitionsRequest.Target(topic, 0, replicas)))));
     cluster.periodicTasks();
-  }
-
-  @Test
-  void nothingIsStoredBelowLevel4() {
-    assertThat(MissingReplicas.recordOfCreation(MetadataImage.EMPTY, "t", 3, 1)).isEmpty();
   }
 
   @Test

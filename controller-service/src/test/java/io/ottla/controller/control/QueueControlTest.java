@@ -1,13 +1,11 @@
 package io.ottla.controller.control;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.ottla.common.error.ErrorCode;
 import io.ottla.common.metadata.InternalTopic;
 import io.ottla.common.metadata.MetadataDelta;
 import io.ottla.common.metadata.MetadataImage;
-import io.ottla.common.metadata.MetadataLevel;
 import io.ottla.common.metadata.MetadataRecord;
 import io.ottla.common.metadata.TopicImage;
 import io.ottla.common.metadata.json.ImageSnapshot;
@@ -190,20 +188,5 @@ class QueueControlTest {
     put(queue);
     String filter = "f".repeat(QueueDefinition.MAX_FILTER_CHARACTERS + 1);
     assertThat(put(queue.with(queue.settings().withFilter(filter), null))).contains(ErrorCode.INCOMPLETE_REQUEST);
-  }
-
-  @Test
-  void ownersNeedLevelFour() {
-    assertThatThrownBy(() -> MetadataDelta.apply(MetadataImage.EMPTY, 1, 1,
-        List.of(new MetadataRecord.FeatureLevel(MetadataLevel.FEATURE, MetadataLevel.KAFKA_PROTOCOL),
-            new MetadataRecord.QueueRecord(ownedByAmy("a")))))
-        .hasMessageContaining("owners of queues are not supported at metadata level 3");
-  }
-
-  @Test
-  void queuesNeedLevelThree() {
-    assertThatThrownBy(
-        () -> MetadataDelta.apply(MetadataImage.EMPTY, 1, 1, List.of(new MetadataRecord.QueueRecord(queue("a", 1)))))
-        .hasMessageContaining("not supported at metadata level");
   }
 }

@@ -1,12 +1,9 @@
 package io.ottla.controller.control;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.ottla.common.error.ErrorCode;
-import io.ottla.common.metadata.MetadataDelta;
 import io.ottla.common.metadata.MetadataImage;
-import io.ottla.common.metadata.MetadataLevel;
 import io.ottla.common.metadata.MetadataRecord;
 import io.ottla.common.metadata.registry.SchemaContent;
 import io.ottla.common.metadata.registry.SchemaType;
@@ -65,14 +62,10 @@ class RegistryControlTest {
   }
 
   @Test
-  void aclsOnSubjectsRequireLevelFour() {
+  void anAclCanApplyToSubjects() {
     Acl acl = new Acl(ResourceType.SUBJECT, Acl.ANY, PatternType.LITERAL, "User:admin", Acl.ANY, AclOperation.ALL,
         Permission.ALLOW);
     AlterSecurityRequest request = AlterSecurityRequest.ofAcls(List.of(acl), List.of());
-    MetadataImage old = MetadataDelta.apply(MetadataImage.EMPTY, 1, 1,
-        List.of(new MetadataRecord.FeatureLevel(MetadataLevel.FEATURE, MetadataLevel.KAFKA_PROTOCOL)));
-    assertThatThrownBy(() -> SecurityControl.alter(old, request, new SeededSource(1)))
-        .hasMessageContaining("metadata.level 4");
     assertThat(cluster.control.administer(request).records()).containsExactly(new MetadataRecord.AclRecord(acl));
   }
 }

@@ -5,11 +5,9 @@ import static io.ottla.common.metadata.ConfigResource.Type.CLUSTER;
 import static io.ottla.common.metadata.ConfigResource.Type.GROUP;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.ottla.common.error.ErrorCode;
 import io.ottla.common.metadata.ConfigResource;
-import io.ottla.common.metadata.MetadataImage;
 import io.ottla.common.metadata.MetadataRecord;
 import io.ottla.common.metadata.MetadataRecord.ConfigRecord;
 import io.ottla.common.metadata.settings.BrokerConfigs;
@@ -37,13 +35,6 @@ class ResourceConfigControlTest {
   private Optional<ErrorCode> alter(ConfigResource.Type type, String name, String key, @Nullable String value) {
     var request = new AlterResourceConfigsRequest(type, name, List.of(new Change(key, value)), false);
     return cluster.run(cluster.control.administer(request)).error();
-  }
-
-  @Test
-  void theRequestRequiresLevel4() {
-    var request = new AlterResourceConfigsRequest(GROUP, "g", List.of(new Change(SESSION, "50000")), false);
-    assertThatThrownBy(() -> ResourceConfigControl.alter(MetadataImage.EMPTY, request))
-        .hasMessageContaining("metadata.level 4");
   }
 
   @Test

@@ -3,13 +3,8 @@ package io.ottla.controller.control;
 import static io.ottla.common.security.ScramMechanism.SCRAM_SHA_256;
 import static io.ottla.common.security.ScramMechanism.SCRAM_SHA_512;
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.ottla.common.error.ErrorCode;
-import io.ottla.common.metadata.MetadataDelta;
-import io.ottla.common.metadata.MetadataImage;
-import io.ottla.common.metadata.MetadataLevel;
-import io.ottla.common.metadata.MetadataRecord.FeatureLevel;
 import io.ottla.common.security.Acl;
 import io.ottla.common.security.AclOperation;
 import io.ottla.common.security.ApiKey;
@@ -161,11 +156,7 @@ class ScramControlTest {
   }
 
   @Test
-  void belowLevelThreeTheErrorNamesTheUpgradeAndOtherRequestsKeepTheirForm() {
-    MetadataImage image =
-        MetadataDelta.apply(MetadataImage.EMPTY, 1, 1, List.of(new FeatureLevel(MetadataLevel.FEATURE, 2)));
-    assertThatThrownBy(() -> SecurityControl.alter(image, CREATE_ALICE, new SeededSource(1)))
-        .hasMessageContaining("ottla features upgrade");
+  void aRequestWithoutScramCredentialsOmitsTheirFields() {
     assertThat(WireJson.mapper().valueToTree(NOTHING).fieldNames()).toIterable()
         .containsExactlyInAnyOrder("users", "newKeys", "removedKeys", "newAcls", "removedAcls", "quotas");
   }

@@ -1,14 +1,12 @@
 package io.ottla.controller.control;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.ottla.common.error.ErrorCode;
 import io.ottla.common.metadata.ConfigResource;
 import io.ottla.common.metadata.KeyFence;
 import io.ottla.common.metadata.MetadataDelta;
 import io.ottla.common.metadata.MetadataImage;
-import io.ottla.common.metadata.MetadataRecord.SchemaRecord;
 import io.ottla.common.metadata.TopicSchema;
 import io.ottla.common.metadata.json.ImageSnapshot;
 import io.ottla.common.metadata.settings.ClusterConfigs;
@@ -51,15 +49,6 @@ class TopicSchemaControlTest {
     ByteArrayOutputStream bytes = new ByteArrayOutputStream();
     ImageSnapshot.write(image, bytes);
     return ImageSnapshot.read(new ByteArrayInputStream(bytes.toByteArray()), image.index(), image.term());
-  }
-
-  @Test
-  void schemasNeedLevelThree() {
-    MetadataImage first = MetadataImage.EMPTY;
-    assertThatThrownBy(() -> TopicSchemaControl.alter(first, new AlterTopicSchemaRequest("t", "{}")))
-        .hasMessageContaining("features upgrade");
-    assertThatThrownBy(() -> MetadataDelta.apply(first, 1, 1, List.of(new SchemaRecord(id, 1, "{}"))))
-        .hasMessageContaining("not supported at metadata level");
   }
 
   @Test

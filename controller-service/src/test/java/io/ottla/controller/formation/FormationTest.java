@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.ottla.common.config.QuorumMember;
+import io.ottla.common.metadata.FeatureRange;
 import io.ottla.common.metadata.MetadataLevel;
 import io.ottla.common.random.RandomSource;
 import io.ottla.controller.formation.Formation.FormationStatus;
@@ -105,10 +106,10 @@ final class FormationTest {
     Formation one = formation(1, List.of(ONE, TWO), List.of());
     peers.answers.put(ONE, one.identity());
     peers.answers.put(TWO, new PeerIdentity(2, new UUID(9, 2), FormationStage.UNFORMATTED, 0, null, List.of(ONE, TWO),
-        null, null, MetadataLevel.BEFORE_LEVELS, 0, null));
+        null, null, new FeatureRange(1, 5), 0, null));
     assertThat(waiting(one))
         .isEqualTo(
-            "controller 2 supports metadata.level 1 to 1, but controller 1 supports " + MetadataLevel.SUPPORTED
+            "controller 2 supports metadata.level 1 to 5, but controller 1 supports " + MetadataLevel.SUPPORTED
                 + "; bootstrap a cluster with "
                 + "the same software version on all controllers");
     assertThat(disk.writes).isZero();

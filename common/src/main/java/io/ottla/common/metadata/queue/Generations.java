@@ -4,8 +4,7 @@ import java.util.List;
 
 /**
  * The generations of the parts of a queue, after a seek that has left some of them unchanged. Each part keeps the
- * generation of the last seek that has repositioned it. The components are stored in the metadata log from metadata
- * level 4.
+ * generation of the last seek that has repositioned it. The components are stored in the metadata log.
  *
  * @param listed by partition, the generation of the last seek that has listed it since the last seek of all partitions
  * @param others the generation of the partitions beyond the list

@@ -17,12 +17,12 @@ import org.jspecify.annotations.Nullable;
  *     a time
  * @param generation increases with each seek, which discards the state of the records that it repositions
  * @param startOffsets by partition, the first offset of its generation; partitions beyond the list start at 0
- * @param owner null if the settings were last set below metadata level 4, or while authentication was disabled
- * @param deadLetterSecret null for a queue from before metadata level 4, until its next dead letter at that level
+ * @param owner null if the settings were last set without authentication, or before queues had owners
+ * @param deadLetterSecret null for a queue that was stored without one, until its next dead letter
  * @param generations null if all partitions and the redriven copies have the latest generation
- * @param paused true or null; see {@link #pausedNow}. Set only from metadata level 4, and never for a subscription.
- * @param shareGroup true or null; see {@link #ofShareGroup}. Set only from metadata level 4, and never changed.
- * @param noHold true or null; see {@link #holdsRetention}. Set only from metadata level 5.
+ * @param paused true or null; see {@link #pausedNow}. Never set for a subscription.
+ * @param shareGroup true or null; see {@link #ofShareGroup}. Never changed.
+ * @param noHold true or null; see {@link #holdsRetention}
  */
 public record QueueDefinition(String name, UUID queueId, long revision, UUID topicId, long createdMs, String start,
     int generation, List<Long> startOffsets, QueueSettings settings, @Nullable Webhook webhook,
@@ -101,7 +101,7 @@ public record QueueDefinition(String name, UUID queueId, long revision, UUID top
     return !pausedNow() && (webhook == null || webhook.state() == Webhook.State.ACTIVE);
   }
 
-  /** Returns the next revision, paused or resumed. Requires metadata level 4. */
+  /** Returns the next revision, paused or resumed. */
   public QueueDefinition pausing(boolean pause) {
     return new QueueDefinition(name, queueId, revision + 1, topicId, createdMs, start, generation, startOffsets,
         settings, webhook, owner, deadLetterSecret, generations, pause, shareGroup, noHold);
@@ -112,7 +112,7 @@ public record QueueDefinition(String name, UUID queueId, long revision, UUID top
     return nextGeneration(offsets, null);
   }
 
-  /** Like {@link #startingAt}, but keeps the redriven copies. Requires metadata level 4. */
+  /** Like {@link #startingAt}, but keeps the redriven copies. */
   public QueueDefinition replayingFrom(List<Long> offsets) {
     return nextGeneration(offsets, new Generations(List.of(), generation + 1, generationOfCopies()));
   }
@@ -142,7 +142,7 @@ public record QueueDefinition(String name, UUID queueId, long revision, UUID top
 
   /**
    * Returns the next revision, which keeps the state of all records, and whose next seek gets a generation above
-   * {@code used}. Requires metadata level 4.
+   * {@code used}.
    */
   public QueueDefinition skippingGenerationsTo(int used) {
     return new QueueDefinition(name, queueId, revision + 1, topicId, createdMs, start, used, startOffsets, settings,
@@ -204,7 +204,7 @@ public record QueueDefinition(String name, UUID queueId, long revision, UUID top
     return noHold == null;
   }
 
-  /** Returns the same revision, with or without its hold. A queue without one requires metadata level 5. */
+  /** Returns the same revision, with or without its hold. */
   public QueueDefinition holdingRetention(boolean holds) {
     return new QueueDefinition(name, queueId, revision, topicId, createdMs, start, generation, startOffsets, settings,
         webhook, owner, deadLetterSecret, generations, paused, shareGroup, !holds);

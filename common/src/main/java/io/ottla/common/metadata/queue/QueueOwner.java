@@ -13,7 +13,7 @@ import java.util.stream.Stream;
 /**
  * The client that last set the settings of a queue, and on whose behalf brokers post its records and copy its dead
  * letters. No credential is stored, so the expiry of a token or a certificate does not affect it. The components are
- * stored in the metadata log from metadata level 4.
+ * stored in the metadata log.
  *
  * @param groups the groups in the client's token at the time of the request, sorted
  * @param host the client's address at the time of the request, for ACLs that name a host

@@ -8,8 +8,8 @@ import org.jspecify.annotations.Nullable;
  *
  * @param retryDelaysMs the wait after the first, second and each further failed delivery; the last value repeats
  * @param maxInFlight the limit on leased records in each partition
- * @param keyOrder true or null; see {@link #ordered}. Set only from metadata level 4.
- * @param filter the query that a record must match to be delivered, or null; set only from metadata level 4
+ * @param keyOrder true or null; see {@link #ordered}
+ * @param filter the query that a record must match to be delivered, or null
  */
 public record QueueSettings(int leaseMs, int maxDeliveries, List<Long> retryDelaysMs, @Nullable String deadLetterTopic,
     int maxInFlight, @Nullable Boolean keyOrder, @Nullable String filter) {

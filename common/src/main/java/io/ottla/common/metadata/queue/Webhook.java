@@ -10,11 +10,10 @@ import org.jspecify.annotations.Nullable;
  *
  * @param oldSecret the secret before the last rotation, which also signs until {@code oldSecretUntilMs}
  * @param restarts the number of new URLs and resumes, each of which makes the waiting retries due; null until the first
- *     of them at metadata level 4
- * @param decode whether records with a schema id are posted as JSON, or null if only those of a typed topic are; set
- *     only from metadata level 4
- * @param rateLimitPerSecond the limit on requests, or null; set only from metadata level 4
- * @param headers the custom request headers, or null if there are none; set only from metadata level 4
+ *     of them
+ * @param decode whether records with a schema id are posted as JSON, or null if only those of a typed topic are
+ * @param rateLimitPerSecond the limit on requests, or null
+ * @param headers the custom request headers, or null if there are none
  */
 public record Webhook(String url, int timeoutMs, State state, String secret, @Nullable String oldSecret,
     long oldSecretUntilMs, @Nullable Long restarts, @Nullable Boolean decode,

@@ -11,7 +11,6 @@ import io.ottla.common.error.ErrorCode;
 import io.ottla.common.error.OttlaException;
 import io.ottla.common.metadata.ConfigResource;
 import io.ottla.common.metadata.MetadataImage;
-import io.ottla.common.metadata.MetadataLevel;
 import io.ottla.common.metadata.TopicImage;
 import io.ottla.common.metadata.queue.QueueDefinition;
 import io.ottla.common.metadata.queue.QueueOwner;
@@ -175,11 +174,7 @@ public final class AclEnforcer {
         require(image.security(), client, ALTER_CONFIGS, ResourceType.TOPIC, deadLetters);
       }
       QueueOwner owner = queue.owner();
-      if (owner == null && image.level() >= MetadataLevel.RELEASE_0_3) {
-        // The broker has not applied the new level yet. It catches up and retries.
-        throw ErrorCode.INVALID_UPDATE_VERSION.exception("The metadata level has changed. Retry the request.");
-      }
-      if (owner != null && !owner.caller().equals(client)) {
+      if (owner == null || !owner.caller().equals(client)) {
         throw ErrorCode.NOT_AUTHORIZED.exception("Not authorized: a client cannot make another principal the owner.");
       }
     }

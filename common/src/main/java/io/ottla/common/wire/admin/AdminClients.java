@@ -8,9 +8,9 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * The clients on whose behalf a broker forwards an admin request, so that the controller can authorize the request
- * again. The list is an additional field in the request's JSON object, which older controllers ignore.
+ * again. The list is an additional field in the request's JSON object.
  *
- * @param clients null if no authorization is needed, or if an older broker sent the request
+ * @param clients null if no authorization is needed
  */
 public record AdminClients(@Nullable List<Caller> clients) {
   /** Returns the body to send: the request, with the {@code clients} field added unless it is null. */

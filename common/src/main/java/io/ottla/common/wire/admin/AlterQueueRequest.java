@@ -7,7 +7,6 @@ import java.util.Locale;
 /**
  * The request body of {@code POST /cluster/v1/queues}: a compare-and-set operation on the definition of a queue or a
  * subscription. It fails with INVALID_UPDATE_VERSION unless the definition is the next revision of the stored one.
- * Requires metadata level 3.
  *
  * @param topic the name of the queue's topic, for authorization
  * @param definition the new definition, or with {@link Action#DELETE} the one to delete
@@ -22,10 +21,10 @@ public record AlterQueueRequest(Action action, String topic,
     RESUME,
     DISABLE,
     ROTATE_SECRET,
-    /** A coordinator gives a queue its secret for dead letters. Requires metadata level 4. */
+    /** A coordinator gives a queue its secret for dead letters. */
     ADD_SECRET,
     DELETE,
-    /** A share consumer creates its group's queue for a topic, with the group's settings. Requires metadata level 4. */
+    /** A share consumer creates its group's queue for a topic, with the group's settings. */
     JOIN
   }
 

@@ -11,7 +11,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * The request body of {@code POST /cluster/v1/resources/configs}. Sets or resets only the listed settings of one group
- * or one broker. Requires metadata level 4.
+ * or one broker.
  *
  * @param owner the client, if ACLs are enabled and the request sets a group's dead-letter topic
  */

@@ -21,8 +21,7 @@ import org.jspecify.annotations.Nullable;
  * no-op.
  *
  * @param removedKeys the ids of the API keys to remove
- * @param newScramCredentials the SCRAM credentials to create or replace. Controllers that predate metadata level 3
- *     ignore this field and the next, so the sender must check the level.
+ * @param newScramCredentials the SCRAM credentials to create or replace
  * @param restoring whether the items come from a backup, whose ACLs and quotas are not checked for likely mistakes
  */
 public record AlterSecurityRequest(List<UserChange> users, List<ApiKey> newKeys, List<String> removedKeys,

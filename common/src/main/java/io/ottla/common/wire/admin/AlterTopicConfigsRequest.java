@@ -8,8 +8,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * The request body of {@code POST /cluster/v1/topics/configs}. Sets or resets only the listed topic settings.
  *
- * @param capMinIsr whether to accept any {@code min.insync.replicas} above the replication factor, as Kafka does.
- *     Older controllers ignore this field and reject such a value.
+ * @param capMinIsr whether to accept any {@code min.insync.replicas} above the replication factor, as Kafka does
  */
 public record AlterTopicConfigsRequest(String topic, List<Change> changes, boolean validateOnly,
     @JsonInclude(JsonInclude.Include.NON_DEFAULT) boolean capMinIsr)
@@ -39,7 +38,7 @@ public record AlterTopicConfigsRequest(String topic, List<Change> changes, boole
   /**
    * A change to one setting. A null value resets the setting to its default.
    *
-   * @param operation null to replace the value; any other operation requires metadata level 3
+   * @param operation null to replace the value
    */
   public record Change(String name, @Nullable String value,
       @JsonInclude(JsonInclude.Include.NON_NULL) @Nullable ListOperation operation) {

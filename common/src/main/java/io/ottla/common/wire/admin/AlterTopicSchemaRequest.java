@@ -4,7 +4,7 @@ import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The request body of {@code POST /cluster/v1/topics/schema}. Requires metadata level 3.
+ * The request body of {@code POST /cluster/v1/topics/schema}.
  *
  * @param document a JSON Schema that the sending broker has compiled, or null to delete the topic's schema
  */

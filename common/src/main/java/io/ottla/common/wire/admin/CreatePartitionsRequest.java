@@ -9,8 +9,7 @@ import org.jspecify.annotations.Nullable;
  * The request body of {@code POST /cluster/v1/topics/partitions}, which adds partitions to the named topic.
  *
  * @param partitions the new total number of partitions
- * @param assignments the replicas of each new partition, or null to let the controller place them; requires metadata
- *     level 3
+ * @param assignments the replicas of each new partition, or null to let the controller place them
  * @param timeMs the sender's time in milliseconds since the epoch, for the topic's history of partition counts, or null
  */
 public record CreatePartitionsRequest(String topic, int partitions,

@@ -16,8 +16,7 @@ import org.jspecify.annotations.Nullable;
  * @param topicId an id chosen by the sender to make retries safe after a lost response; null lets the controller choose
  * @param chosenAtIndex a metadata log index that had been reached before the sender chose {@code topicId}, so no entry
  *     up to this index contains that id
- * @param capMinIsr whether to accept any {@code min.insync.replicas} above the replication factor, as Kafka does.
- *     Older controllers ignore this field and reject such a value.
+ * @param capMinIsr whether to accept any {@code min.insync.replicas} above the replication factor, as Kafka does
  */
 public record CreateTopicRequest(String name, @Nullable Integer partitions, @Nullable Integer replicationFactor,
     @Nullable Map<Integer, List<Integer>> assignments, Map<String, String> configs, boolean validateOnly,

@@ -8,7 +8,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * The request body of {@code POST /cluster/v1/topics/delete}.
  *
- * @param topicId the id that the topic must have, or null for any id; requires metadata level 3
+ * @param topicId the id that the topic must have, or null for any id
  */
 public record DeleteTopicRequest(String name,
     @JsonInclude(JsonInclude.Include.NON_NULL) @Nullable UUID topicId) implements AdminRequest<DeleteTopicResponse> {

@@ -10,7 +10,7 @@ import org.jspecify.annotations.Nullable;
  * @param topic the topic name, or null for all topics
  * @param partition the partition number, or null for all partitions of the topic
  * @param force whether an unclean election proceeds although a broker that cannot lead has reported a better copy
- * @param validateOnly whether only to compare the logs; requires metadata level 5
+ * @param validateOnly whether only to compare the logs
  */
 public record ElectLeadersRequest(Type type, @Nullable String topic,
     @Nullable Integer partition,

@@ -7,7 +7,7 @@ import java.util.Map;
 import java.util.UUID;
 import org.jspecify.annotations.Nullable;
 
-/** A request that changes a mirror or one of its topics. Every such request requires metadata level 5. */
+/** A request that changes a mirror or one of its topics. */
 public sealed interface MirrorRequest extends AdminRequest<AlterTopicConfigsResponse> {
   /** Creates a mirror or replaces its definition. An existing mirror stays paused or active. */
   record Put(Mirror mirror) implements MirrorRequest {}

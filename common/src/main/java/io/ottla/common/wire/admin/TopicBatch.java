@@ -8,7 +8,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Requests of one {@link AdminCall} that the controller commits as one entry. The response is the array of their
- * responses, or the first rejection, in which case nothing has changed. Requires metadata level 4.
+ * responses, or the first rejection, in which case nothing has changed.
  *
  * @param clients see {@link AdminClients}
  */

@@ -14,9 +14,9 @@ import org.jspecify.annotations.Nullable;
  * @param offlineDirectoryIds the log directories that have failed
  * @param lostReplicas the replicas whose logs are no longer usable
  * @param replicaDirectories the replicas whose actual log directory differs from the metadata or is not recorded in it
- * @param clockMs the broker's wall-clock time; null if an older broker sent the request
- * @param disk the disk usage and log sizes, which only some heartbeats carry; an older controller ignores them
- * @param latency null below metadata level 5, and while the broker is starting
+ * @param clockMs the broker's wall-clock time, or null if the broker reports none
+ * @param disk the disk usage and log sizes, which only some heartbeats carry
+ * @param latency null while the broker is starting
  */
 public record HeartbeatRequest(String clusterId, int brokerId, long brokerEpoch, long appliedMetadataIndex,
     boolean wantFence, boolean wantShutdown, List<UUID> offlineDirectoryIds, List<LostReplica> lostReplicas,

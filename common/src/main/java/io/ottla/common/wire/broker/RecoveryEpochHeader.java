@@ -9,7 +9,7 @@ import org.jspecify.annotations.Nullable;
  */
 public final class RecoveryEpochHeader {
   public static final String NAME = "Ottla-Recovery-Epoch";
-  /** The header with the id that distinguishes two recoveries with the same epoch. Release 0.3 omits it. */
+  /** The header with the id that distinguishes two recoveries with the same epoch. */
   public static final String ID_NAME = "Ottla-Recovery-Id";
 
   private RecoveryEpochHeader() {

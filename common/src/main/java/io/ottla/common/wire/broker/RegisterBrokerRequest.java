@@ -17,9 +17,9 @@ import org.jspecify.annotations.Nullable;
  * @param previousBrokerEpoch the last broker epoch in which these directories were used, or -1 for none
  * @param restartClass whether the broker's logs may have lost acknowledged records in the restart
  * @param durability the broker's durability mode (flush policy), which must equal the cluster's
- * @param features the supported levels by feature name; null if the broker's version predates feature levels
- * @param topicIds the topics of which the directories hold replicas; null from release 0.2, which ignores this field
- * @param copy the broker's newest copy of the metadata; null if it has none, and before release 0.4
+ * @param features the supported levels by feature name
+ * @param topicIds the topics of which the directories hold replicas
+ * @param copy the broker's newest copy of the metadata; null if it has none
  */
 public record RegisterBrokerRequest(@Nullable String clusterId, int brokerId, UUID incarnationId,
     List<UUID> directoryIds,

@@ -6,7 +6,7 @@ import java.util.List;
 import java.util.UUID;
 import org.jspecify.annotations.Nullable;
 
-/** The requests between brokers behind {@code ottla storage}. They are sent only from metadata level 4. */
+/** The requests between brokers behind {@code ottla storage}. */
 public final class StorageMessages {
   public static final String STATUS_PATH = "/replica/v1/storage/status";
   public static final String SYNC_PATH = "/replica/v1/storage/sync";
@@ -30,7 +30,7 @@ public final class StorageMessages {
    * @param errors the error of the bucket, and the last errors of reads, deletions and checkpoints
    * @param checkpointAgeMs the age of the newest checkpoint that this broker knows to be complete, or -1
    * @param partitions the partitions that the broker leads
-   * @param positions null unless the broker has written or confirmed a checkpoint at metadata level 5
+   * @param positions null unless the broker has written or confirmed a checkpoint
    */
   public record StatusResponse(BucketState bucket, List<String> errors, long checkpointAgeMs,
       List<LeaderStatus> partitions, @JsonInclude(JsonInclude.Include.NON_NULL) @Nullable PositionsStatus positions) {

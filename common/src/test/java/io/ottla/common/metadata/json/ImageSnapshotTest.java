@@ -14,7 +14,6 @@ import io.ottla.common.metadata.ConfigResource;
 import io.ottla.common.metadata.LeaderRecoveryState;
 import io.ottla.common.metadata.MetadataDelta;
 import io.ottla.common.metadata.MetadataImage;
-import io.ottla.common.metadata.MetadataLevel;
 import io.ottla.common.metadata.MetadataRecord;
 import io.ottla.common.metadata.MetadataRecord.BrokerChange;
 import io.ottla.common.metadata.MetadataRecord.ConfigRecord;
@@ -77,27 +76,22 @@ class ImageSnapshotTest {
   }
 
   @Test
-  void groupSettingsHaveAFixedFormAndRequireLevel4() {
+  void groupSettingsHaveAFixedForm() {
     ConfigRecord setting = new ConfigRecord(ConfigResource.group("g"), "consumer.session.timeout.ms", "50000");
     String stored = """
         {"type":"Config","version":1,"resourceType":"GROUP","resourceName":"g",\
         "key":"consumer.session.timeout.ms","value":"50000"}""";
-    MetadataImage old = threeBrokersOneTopic();
-    MetadataImage image =
-        next(old, new MetadataRecord.FeatureLevel(MetadataLevel.FEATURE, MetadataLevel.RELEASE_0_3), setting);
+    MetadataImage image = next(threeBrokersOneTopic(), setting);
 
     assertThat(new String(MetadataJson.encode(List.of(setting)), UTF_8)).isEqualTo("[" + stored + "]");
     assertThat(new String(bytes(image), UTF_8).lines()).contains(stored);
     assertThat(read(bytes(image), image.index(), image.term()).allConfigs()).isEqualTo(image.allConfigs());
-    assertThatThrownBy(() -> next(old, setting)).isInstanceOf(MetadataReplayException.class);
   }
 
   @Test
   void theLeaderEpochsOfDeletedTopicsKeepTheirFormat() {
-    MetadataImage before = next(threeBrokersOneTopic(),
-        new MetadataRecord.FeatureLevel(MetadataLevel.FEATURE, MetadataLevel.RELEASE_0_3));
+    MetadataImage before = threeBrokersOneTopic();
     TopicImage topic = before.topic("orders").orElseThrow();
-    assertThat(TopicOrigin.recordsOfDeletion(threeBrokersOneTopic(), topic)).as("below level 4").isEmpty();
     MetadataImage deleted = next(before, new MetadataRecord.RemoveTopic(topic.id()),
         TopicOrigin.recordsOfDeletion(before, topic).getFirst());
 

@@ -2,7 +2,6 @@ package io.ottla.common.metadata.settings;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.ottla.common.metadata.MetadataLevel;
 import java.util.Map;
 import java.util.Objects;
 import org.junit.jupiter.api.Test;
@@ -75,15 +74,5 @@ class TopicConfigsTest {
   void ofSeveralProblemsTheFirstInNameOrderIsReported() {
     assertThat(TopicConfigs.problem(Map.of("retention.ms", "x", "cleanup.policy", "y", "segment.bytes", "1")))
         .hasValueSatisfying(problem -> assertThat(problem).contains("cleanup.policy"));
-  }
-
-  @Test
-  void theIdempotencySettingsExistOnlyFromMetadataLevelThree() {
-    assertThat(TopicConfigs.supported(2)).noneMatch(key -> key.name().startsWith("idempotency."));
-    assertThat(ClusterConfigs.dynamicNames(2)).noneMatch(name -> name.startsWith("idempotency."));
-    assertThat(TopicConfigs.supported(3)).extracting(ConfigKey::name).contains("idempotency.max.keys",
-        "idempotency.window.ms");
-    assertThat(TopicConfigs.supported(MetadataLevel.SUPPORTED.max()))
-        .containsExactlyElementsOf(TopicConfigs.all().values());
   }
 }

@@ -2,7 +2,6 @@ package io.ottla.common.metadata.settings;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.ottla.common.metadata.MetadataLevel;
 import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
@@ -29,12 +28,5 @@ class TopicTypingTest {
     assertThat(TopicTyping.of(Map.of(TopicTyping.KEY_VERSION, "12")).keyVersion()).isEqualTo(12);
     assertThat(List.of("0", "-1", "", "first", "9999999999"))
         .allMatch(value -> TopicConfigs.problem(TopicTyping.KEY_VERSION, value).isPresent());
-  }
-
-  @Test
-  void settingsThatAnOlderNodeWouldIgnoreNeedLevelFive() {
-    assertThat(List.of(TopicTyping.KEY_VERSION, "confluent.key.subject.name.strategy",
-        "confluent.value.subject.name.strategy"))
-        .allMatch(name -> TopicConfigs.key(name).orElseThrow().level() == MetadataLevel.RELEASE_0_4);
   }
 }

@@ -9,7 +9,6 @@ import io.ottla.common.error.OttlaException;
 import io.ottla.common.metadata.ConfigResource;
 import io.ottla.common.metadata.MetadataFixtures;
 import io.ottla.common.metadata.MetadataImage;
-import io.ottla.common.metadata.MetadataLevel;
 import io.ottla.common.metadata.MetadataRecord;
 import io.ottla.common.metadata.queue.QueueDefinition;
 import io.ottla.common.metadata.queue.QueueOwner;
@@ -46,7 +45,6 @@ class QueueRequestAccessTest {
       _ -> {});
 
   private MetadataImage image = MetadataFixtures.next(MetadataFixtures.threeBrokersOneTopic(),
-      new MetadataRecord.FeatureLevel(MetadataLevel.FEATURE, MetadataLevel.KAFKA_PROTOCOL),
       allow(AclOperation.READ, ResourceType.GROUP), allow(AclOperation.READ, ResourceType.TOPIC),
       allow(AclOperation.WRITE, ResourceType.TOPIC));
 
@@ -72,12 +70,9 @@ class QueueRequestAccessTest {
   }
 
   @Test
-  void theOwnerMustBeTheClientFromLevelFour() {
-    assertThat(errorForOwner(null)).isNull();
-    image = MetadataFixtures.next(image,
-        new MetadataRecord.FeatureLevel(MetadataLevel.FEATURE, MetadataLevel.RELEASE_0_3));
+  void theOwnerMustBeTheClient() {
     assertThat(errorForOwner(AMY)).isNull();
-    assertThat(errorForOwner(null)).isEqualTo(ErrorCode.INVALID_UPDATE_VERSION);
+    assertThat(errorForOwner(null)).isEqualTo(ErrorCode.NOT_AUTHORIZED);
     assertThat(List.of(new Caller("User:admin", AMY.groups(), AMY.host()),
         new Caller(AMY.principal(), Set.of("Group:admins"), AMY.host()),
         new Caller(AMY.principal(), AMY.groups(), "10.0.0.2")))
@@ -90,9 +85,9 @@ class QueueRequestAccessTest {
     image = MetadataFixtures.next(image,
         typed ? new MetadataRecord.ConfigRecord(ConfigResource.topic("orders"), "value.schema.validation", "id")
             : new MetadataRecord.SchemaRecord(MetadataFixtures.TOPIC, 1, "{}"));
-    assertThat(errorForOwner(null)).isEqualTo(ErrorCode.NOT_AUTHORIZED);
+    assertThat(errorForOwner(AMY)).isEqualTo(ErrorCode.NOT_AUTHORIZED);
     image = MetadataFixtures.next(image, allow(AclOperation.ALTER_CONFIGS, ResourceType.TOPIC));
-    assertThat(errorForOwner(null)).isNull();
+    assertThat(errorForOwner(AMY)).isNull();
   }
 
   private static AlterResourceConfigsRequest deadLetters(Caller owner) {
@@ -153,8 +148,7 @@ class QueueRequestAccessTest {
     Caller admin = Caller.user("admin", "10.0.0.9");
     AlterQueueRequest join =
         new AlterQueueRequest(AlterQueueRequest.Action.JOIN, "work", put(admin, null).definition());
-    image = MetadataFixtures.next(image, deny(AclOperation.WRITE, "orders"),
-        new MetadataRecord.FeatureLevel(MetadataLevel.FEATURE, MetadataLevel.RELEASE_0_3));
+    image = MetadataFixtures.next(image, deny(AclOperation.WRITE, "orders"));
     assertThatThrownBy(() -> acls.require(image, AMY, join)).hasMessageContaining("settings have changed");
 
     image = MetadataFixtures.next(image, new MetadataRecord.ConfigRecord(ConfigResource.group("jobs"),

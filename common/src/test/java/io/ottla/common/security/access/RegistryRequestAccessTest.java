@@ -57,7 +57,8 @@ class RegistryRequestAccessTest {
 
   private static boolean allows(RegistryRequest<?> request, List<Acl> acls) {
     MetadataImage image = MetadataDelta.apply(MetadataImage.EMPTY, 1, 1,
-        Stream.<MetadataRecord>concat(Stream.of(new MetadataRecord.FeatureLevel(MetadataLevel.FEATURE, 4)),
+        Stream.<MetadataRecord>concat(
+            Stream.of(new MetadataRecord.FeatureLevel(MetadataLevel.FEATURE, MetadataLevel.RELEASE_0_4)),
             acls.stream().map(MetadataRecord.AclRecord::new)).toList());
     try {
       new AclEnforcer(Settings.WITH_ACLS, _ -> {}).require(image, AMY, request);

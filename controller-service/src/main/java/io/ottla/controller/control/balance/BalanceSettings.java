@@ -1,7 +1,6 @@
 package io.ottla.controller.control.balance;
 
 import io.ottla.common.metadata.MetadataImage;
-import io.ottla.common.metadata.MetadataLevel;
 import io.ottla.common.metadata.settings.BalanceConfigs;
 import io.ottla.controller.control.balance.BalanceInput.Scope;
 
@@ -9,8 +8,7 @@ import io.ottla.controller.control.balance.BalanceInput.Scope;
 public record BalanceSettings(String mode, long brokerLostMs, int thresholdPercent, int diskMaxPercent,
     int maxMovesPerBroker) {
   public static BalanceSettings of(MetadataImage image) {
-    return new BalanceSettings(
-        image.level() < MetadataLevel.RELEASE_0_3 ? BalanceConfigs.OFF : image.clusterSetting(BalanceConfigs.MODE),
+    return new BalanceSettings(image.clusterSetting(BalanceConfigs.MODE),
         Long.parseLong(image.clusterSetting(BalanceConfigs.BROKER_LOST_MS)),
         Integer.parseInt(image.clusterSetting(BalanceConfigs.THRESHOLD_PERCENT)),
         Integer.parseInt(image.clusterSetting(BalanceConfigs.DISK_MAX_PERCENT)),

@@ -3,7 +3,6 @@ package io.ottla.controller.http.inbound;
 import io.ottla.common.metadata.BrokerRegistration;
 import io.ottla.common.metadata.Endpoint;
 import io.ottla.common.metadata.MetadataImage;
-import io.ottla.common.metadata.MetadataLevel;
 import io.ottla.common.process.NodeThreads;
 import io.ottla.common.time.MonotonicClock;
 import io.ottla.common.wire.replica.BrokerIdentity;
@@ -42,7 +41,7 @@ final class AddressChecks {
     }
     MetadataImage image = status.image();
     BrokerRegistration broker = image.brokers().get(sender.brokerId());
-    if (broker == null || broker.brokerEpoch() != sender.brokerEpoch() || image.level() < MetadataLevel.RELEASE_0_4) {
+    if (broker == null || broker.brokerEpoch() != sender.brokerEpoch()) {
       return State.UNKNOWN;
     }
     Endpoint address = broker.endpoint(Endpoint.INTERNAL).orElse(null);

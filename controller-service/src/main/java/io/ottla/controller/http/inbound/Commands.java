@@ -56,7 +56,7 @@ final class Commands {
         request.clockMs(), request.latency(), addressVerified);
   }
 
-  /** Treats an omitted list as empty. A sender may omit a list because it is empty or because the sender is older. */
+  /** Treats an omitted list as empty. */
   private static <T> List<T> orEmpty(@Nullable List<T> list) {
     return list == null ? List.of() : list;
   }

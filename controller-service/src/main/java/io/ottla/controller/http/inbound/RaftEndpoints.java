@@ -111,7 +111,7 @@ final class RaftEndpoints {
 
   private PrepareResponse prepare(FormationWire.Quorum quorum) throws InterruptedException {
     Proposal proposal = proposal(quorum);
-    return quorum.hasLevelsOf(MetadataLevel.SUPPORTED)
+    return MetadataLevel.SUPPORTED.equals(quorum.metadataLevels())
         ? formation().onPrepare(proposal).orElseThrow(RaftEndpoints::stopping)
         : new PrepareResponse(false, "the coordinator runs a different version; bootstrap the cluster with the same "
             + "version on all controllers");

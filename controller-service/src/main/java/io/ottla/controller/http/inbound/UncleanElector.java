@@ -3,7 +3,6 @@ package io.ottla.controller.http.inbound;
 import io.ottla.common.metadata.BrokerRegistration;
 import io.ottla.common.metadata.Endpoint;
 import io.ottla.common.metadata.MetadataImage;
-import io.ottla.common.metadata.MetadataLevel;
 import io.ottla.common.metadata.TopicImage;
 import io.ottla.common.process.NodeThreads;
 import io.ottla.common.wire.admin.ElectLeadersRequest;
@@ -53,7 +52,7 @@ public final class UncleanElector {
   ElectLeadersResponse elect(Controller controller, ElectLeadersRequest request, Consumer<MetadataImage> check)
       throws InterruptedException {
     MetadataImage image = ControllerRoutes.await(controller.read());
-    if (image.level() < MetadataLevel.RELEASE_0_4 || request.topic() == null) {
+    if (request.topic() == null) {
       return ControllerRoutes.await(controller.administer(request, check));
     }
     LogSurvey survey = survey(controller, image, image.topic(request.topic()).stream().toList(), !request.force());
