@@ -51,6 +51,7 @@ final class BrokerHealth {
     }).withDetail("state", now.state().name());
     source.degradedReason().ifPresent(reason -> health.withDetail("degraded", reason));
     source.addressProblem().ifPresent(problem -> health.withDetail("addressProblem", problem));
+    source.levelProblem().ifPresent(problem -> health.withDetail("levelProblem", problem));
     return faults ? health.withDetail("faults", "ENABLED").build() : health.build();
   }
 

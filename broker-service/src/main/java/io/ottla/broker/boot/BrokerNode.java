@@ -63,8 +63,8 @@ import org.slf4j.LoggerFactory;
  * the broker-only and the combined application use.
  *
  * <p>On start-up, the broker opens and recovers its logs, registers, applies the metadata up to its own registration,
- * and is unfenced. On shutdown, it transfers its leaderships, flushes and closes the logs, and writes the
- * clean-shutdown marker last.
+ * and is unfenced. While the metadata level is too low, it stays fenced and acts on no metadata. On shutdown, it
+ * transfers its leaderships, flushes and closes the logs, and writes the clean-shutdown marker last.
  *
  * <p>{@link #start} must be called only once, and only the first call of {@link #close} has an effect. All other
  * methods are thread-safe.

@@ -16,6 +16,7 @@ import io.ottla.broker.http.outbound.StreamOpener;
 import io.ottla.broker.lifecycle.BrokerClock;
 import io.ottla.broker.lifecycle.BrokerSession;
 import io.ottla.broker.lifecycle.HeartbeatLoop;
+import io.ottla.broker.lifecycle.LevelWarning;
 import io.ottla.broker.log.LogConfig;
 import io.ottla.broker.partition.LogDir;
 import io.ottla.broker.runtime.DiskReporter;
@@ -34,6 +35,8 @@ import java.util.Objects;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * The services that run on a registered broker: the replicas, the coordinators, the endpoints for other nodes, the
@@ -41,6 +44,8 @@ import org.jspecify.annotations.Nullable;
  * stop. {@link #start} and {@link #connect} must be called only once; all other methods are thread-safe.
  */
 final class BrokerServices {
+  private static final Logger LOG = LoggerFactory.getLogger(BrokerServices.class);
+
   private final NodeResources node;
   private final BrokerSession session;
   private final MetadataCatalog catalog;
@@ -83,7 +88,10 @@ final class BrokerServices {
     metadataListeners.add(listener);
   }
 
-  /** Starts the replicas, the coordinators and the endpoints. They are idle until {@link #connect}. */
+  /**
+   * Creates the replicas, the coordinators and the endpoints. They are idle, and write nothing to the log directories,
+   * until the first metadata image is published.
+   */
   void start(List<LogDir> logDirs, LogConfig logConfig, BrokerNode.Ports ports, ForwardedAuthorizer authorizer) {
     NodeConfig config = node.config();
     StreamLoop peers = node.peers();
@@ -94,7 +102,6 @@ final class BrokerServices {
         peers.eventLoop(), ports.transactions(), config.cleaner(), node.heap().account(HeapShare.COMPACTION),
         ports.holds(), ports.remote()));
     replicas = manager;
-    manager.start();
     coordinators.forEach(feature -> feature.topic().drive(feature.runtime()));
     new ReplicaEndpoints(manager, ports.embedded(), session, config.http().maxBodyBytes() + 1024 * 1024, node.memory(),
         authorizer, peers).addTo(node.server(), routes -> otherRoutes.forEach(add -> add.accept(routes)));
@@ -110,8 +117,14 @@ final class BrokerServices {
     manager.onStorageChange(beat::sendNow);
     LogReporter reporter = new LogReporter(manager.metadata(), controllers::reportLogs, ports.bucket(),
         work -> NodeThreads.start("ottla-log-report", work));
-    beat.observe(response -> reporter.onHeartbeat(response.reportLogs()));
-    follower = new MetadataFollower(metadataSource, catalog, listeners(manager, beat), session::clusterId, onFailure);
+    LevelWarning levelWarning = new LevelWarning(session);
+    beat.observe(response -> {
+      reporter.onHeartbeat(response.reportLogs());
+      levelWarning.poll(time.millis())
+          .ifPresent(problem -> LOG.warn("event=metadata_level_too_low remedy=\"{}\"", problem));
+    });
+    follower = new MetadataFollower(metadataSource, catalog, listeners(manager, beat), session::mayActOn,
+        session::clusterId, onFailure);
   }
 
   private MetadataListener listeners(ReplicaManager manager, HeartbeatLoop beat) {
@@ -125,6 +138,9 @@ final class BrokerServices {
 
       @Override
       public void onEntries(MetadataDelta delta, List<MetadataDelta> entries) {
+        if (delta.before().index() == 0) {
+          manager.start();
+        }
         boolean before = manager.metadata().isReconciled();
         manager.metadata().recovered().knownBrokers().onDelta(delta);
         manager.metadata().onDelta(delta);

@@ -193,11 +193,6 @@ public class BrokerWiring {
 
   @Bean
   InitializingBean clusterSettings(BrokerNode node, ObjectProvider<ClusterSettingsListener> settings) {
-    BrokerView view = node.view();
-    return () -> settings.ifAvailable(listener -> node.addMetadataListener(delta -> {
-      if (delta.image().index() >= view.brokerEpoch()) {
-        listener.accept(delta.image());
-      }
-    }));
+    return () -> settings.ifAvailable(listener -> node.addMetadataListener(delta -> listener.accept(delta.image())));
   }
 }

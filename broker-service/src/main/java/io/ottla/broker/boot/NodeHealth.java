@@ -49,7 +49,7 @@ final class NodeHealth implements HealthSource {
     SortedMap<String, Boolean> directories = manager == null ? new TreeMap<>() : manager.directories();
     int found = logs.found();
     return new BrokerStatus(state.get(), session.brokerEpoch(), session.fenced(), session.leaseValid(), found, found,
-        catalog.image().index(), catalog.commitIndex(), counts.replicas(), counts.neverInSync(),
+        catalog.replayed().index(), catalog.commitIndex(), counts.replicas(), counts.neverInSync(),
         counts.catchingUp(), counts.leaders(), counts.offline(), directories);
   }
 
@@ -140,5 +140,10 @@ final class NodeHealth implements HealthSource {
   @Override
   public Optional<String> addressProblem() {
     return Optional.ofNullable(services.heartbeats()).map(HeartbeatLoop::addressProblem);
+  }
+
+  @Override
+  public Optional<String> levelProblem() {
+    return session.levelProblem();
   }
 }

@@ -81,7 +81,7 @@ final class RecoverySupport {
     writers.forEach(ImageWriter::start);
   }
 
-  /** A starting broker replays old metadata. An image with its registration is newer than any that it has stored. */
+  /** A starting broker has an empty image. An image with its registration is newer than any that it has stored. */
   private Optional<MetadataImage> currentImage() {
     return Optional.of(catalog.image()).filter(image -> image.broker(session.brokerId())
         .filter(self -> self.brokerEpoch() == session.brokerEpoch()).isPresent());

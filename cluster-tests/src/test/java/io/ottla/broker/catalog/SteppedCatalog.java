@@ -2,9 +2,11 @@ package io.ottla.broker.catalog;
 
 import io.ottla.broker.catalog.MetadataSource.MetadataPage;
 import io.ottla.broker.catalog.MetadataSource.MetadataSnapshot;
+import io.ottla.common.metadata.MetadataImage;
 import java.io.IOException;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
+import java.util.function.Predicate;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
@@ -17,8 +19,9 @@ public final class SteppedCatalog {
   private final MetadataFollower follower;
 
   /** Parameters as those of {@link MetadataFollower}. */
-  public SteppedCatalog(MetadataListener listener, Supplier<String> clusterId, Consumer<Throwable> fatal) {
-    this.follower = new MetadataFollower(answers, catalog, listener, clusterId, fatal);
+  public SteppedCatalog(MetadataListener listener, Predicate<MetadataImage> usable, Supplier<String> clusterId,
+      Consumer<Throwable> fatal) {
+    this.follower = new MetadataFollower(answers, catalog, listener, usable, clusterId, fatal);
   }
 
   /** The published image. */
@@ -28,7 +31,7 @@ public final class SteppedCatalog {
 
   /** The entry to ask for next. */
   public long wanted() {
-    return catalog.image().index() + 1;
+    return catalog.replayed().index() + 1;
   }
 
   /**

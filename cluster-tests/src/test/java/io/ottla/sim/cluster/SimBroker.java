@@ -180,7 +180,7 @@ final class SimBroker extends SimProcess {
         // A page has many entries, and a leader can become one and commit in one and be none in the next.
         cluster.checker().look(this, replicas);
       }
-    }, () -> life().session.session().clusterId(), this::fail);
+    }, image -> life().session.session().mayActOn(image), () -> life().session.session().clusterId(), this::fail);
     BrokerClock clock = cluster.production().clock(clock(), this::wallMs, record);
     SteppedSession session = new SteppedSession(config, clock, SimCluster.CLUSTER, started, own.nextUuid(),
         restart, catalog.catalog(), this::isReconciled, this::storageReport, this::diskReport);

@@ -66,7 +66,8 @@ public final class StartedInterceptor implements HandlerInterceptor {
     if (!started) {
       long registration = view.brokerEpoch();
       if (registration < 0 || view.image().index() < registration) {
-        throw new OttlaException(ErrorCode.LEADER_NOT_AVAILABLE, "This broker is still starting.");
+        throw new OttlaException(ErrorCode.LEADER_NOT_AVAILABLE,
+            "This broker is still starting." + view.levelProblem().map(problem -> " " + problem).orElse(""));
       }
     }
   }

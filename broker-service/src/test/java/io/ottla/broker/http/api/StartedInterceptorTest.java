@@ -12,6 +12,7 @@ import io.ottla.common.metadata.MetadataImage;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 import org.springframework.mock.web.MockHttpServletRequest;
@@ -31,6 +32,12 @@ class StartedInterceptorTest {
     @Nullable
     MetadataImage committed;
     int asked;
+    Optional<String> levelProblem = Optional.empty();
+
+    @Override
+    public Optional<String> levelProblem() {
+      return levelProblem;
+    }
 
     @Override
     public boolean outdated() {
@@ -104,6 +111,14 @@ class StartedInterceptorTest {
     assertSentAway();
     view.image = MetadataDelta.of(MetadataImage.EMPTY, 3, 1, List.of()).image();
     assertThat(letsThrough()).isTrue();
+  }
+
+  @Test
+  void aBrokerThatWaitsForTheMetadataLevelNamesTheCause() {
+    view.epoch = 3;
+    view.levelProblem = Optional.of("The level is too low.");
+    assertSentAway();
+    assertThatThrownBy(interceptor::requireStarted).hasMessage("This broker is still starting. The level is too low.");
   }
 
   @Test

@@ -239,8 +239,8 @@ class HttpMetadataSourceTest extends MetadataSourceContract {
       offer(answer);
       MetadataCatalog catalog = new MetadataCatalog();
       try (HttpMetadataSource both = source(LONG);
-          MetadataFollower follower = new MetadataFollower(both, catalog, delta -> {}, () -> MetadataLog.CLUSTER,
-              cause -> {})) {
+          MetadataFollower follower = new MetadataFollower(both, catalog, delta -> {}, _ -> true,
+              () -> MetadataLog.CLUSTER, cause -> {})) {
         follower.start();
         assertThat(catalog.await(at, Duration.ofSeconds(60))).isTrue();
         assertThat(catalog.image().digest()).isEqualTo(log.image().digest());

@@ -17,18 +17,18 @@ final class EntryBatch {
   static final int MAX_PARTITIONS = 256;
 
   private final MetadataCatalog catalog;
-  private final MetadataListener listener;
+  private final ImagePublisher publisher;
   private final List<MetadataDelta> entries = new ArrayList<>();
   private int partitions;
 
-  EntryBatch(MetadataCatalog catalog, MetadataListener listener) {
+  EntryBatch(MetadataCatalog catalog, ImagePublisher publisher) {
     this.catalog = catalog;
-    this.listener = listener;
+    this.publisher = publisher;
   }
 
   /** Adds the next entry of the log. It is applied at the latest by the next {@link #apply}. */
   void add(long index, long term, List<MetadataRecord> records) {
-    MetadataImage before = entries.isEmpty() ? catalog.image() : entries.getLast().image();
+    MetadataImage before = entries.isEmpty() ? catalog.replayed() : entries.getLast().image();
     MetadataDelta entry = MetadataDelta.of(before, index, term, records);
     boolean combines = !records.isEmpty() && records.stream().allMatch(record -> combines(record, before));
     int size = Math.max(1, entry.changedPartitions().size()
@@ -54,7 +54,7 @@ final class EntryBatch {
     };
   }
 
-  /** Passes the added entries to the listener, and then publishes the resulting image. */
+  /** Passes the added entries to the publisher. */
   void apply() {
     if (entries.isEmpty()) {
       return;
@@ -64,7 +64,6 @@ final class EntryBatch {
     partitions = 0;
     MetadataDelta combined =
         all.size() == 1 ? all.getFirst() : MetadataDelta.between(all.getFirst().before(), all.getLast().image());
-    listener.onEntries(combined, all);
-    catalog.publish(combined.image());
+    publisher.onEntries(combined, all);
   }
 }

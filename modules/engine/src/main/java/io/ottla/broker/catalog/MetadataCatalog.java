@@ -1,10 +1,9 @@
 package io.ottla.broker.catalog;
 
+import io.ottla.common.metadata.MetadataImage;
 import java.time.Duration;
 import java.util.concurrent.locks.Condition;
 import java.util.concurrent.locks.ReentrantLock;
-
-import io.ottla.common.metadata.MetadataImage;
 
 /**
  * The broker's metadata cache, which holds the latest published image. Only the {@link MetadataFollower} thread
@@ -14,12 +13,18 @@ public final class MetadataCatalog {
   private final ReentrantLock lock = new ReentrantLock();
   private final Condition advanced = lock.newCondition();
   private volatile MetadataImage image = MetadataImage.EMPTY;
+  private volatile MetadataImage replayed = MetadataImage.EMPTY;
   private volatile long commitIndex;
   private volatile boolean closed;
 
-  /** Returns the latest image that all listeners have processed. */
+  /** Returns the latest image that all listeners have processed. It is empty until the broker may act on an image. */
   public MetadataImage image() {
     return image;
+  }
+
+  /** Returns the latest image, even if it is withheld from the broker. It shows only how far the replay has come. */
+  public MetadataImage replayed() {
+    return replayed;
   }
 
   /** Returns the highest metadata commit index known to this broker. */
@@ -52,11 +57,16 @@ public final class MetadataCatalog {
     lock.lock();
     try {
       image = next;
+      replayed = next;
       commitIndex = Math.max(commitIndex, next.index());
       advanced.signalAll();
     } finally {
       lock.unlock();
     }
+  }
+
+  void withhold(MetadataImage next) {
+    replayed = next;
   }
 
   /** Records a commit index that a controller has reported. */

@@ -12,6 +12,7 @@ import java.util.List;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
+import java.util.function.Predicate;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -45,7 +46,7 @@ public final class MetadataFollower implements AutoCloseable {
 
   private final MetadataSource source;
   private final MetadataCatalog catalog;
-  private final MetadataListener listener;
+  private final ImagePublisher publisher;
   private final Supplier<String> clusterId;
   private final Consumer<Throwable> fatal;
   private final Thread thread = new Thread(this::run, "ottla-metadata");
@@ -54,15 +55,16 @@ public final class MetadataFollower implements AutoCloseable {
   private int unusableSnapshots;
 
   /**
+   * @param usable whether the broker may act on an image; the images before the first usable one are not published
    * @param clusterId supplies this broker's cluster id, or an empty string while it is unknown
    * @param fatal called if an entry cannot be applied, because continuing would make this broker diverge from the other
    *     nodes
    */
   public MetadataFollower(MetadataSource source, MetadataCatalog catalog, MetadataListener listener,
-      Supplier<String> clusterId, Consumer<Throwable> fatal) {
+      Predicate<MetadataImage> usable, Supplier<String> clusterId, Consumer<Throwable> fatal) {
     this.source = source;
     this.catalog = catalog;
-    this.listener = listener;
+    this.publisher = new ImagePublisher(catalog, listener, usable);
     this.clusterId = clusterId;
     this.fatal = fatal;
   }
@@ -84,7 +86,7 @@ public final class MetadataFollower implements AutoCloseable {
       } catch (InterruptedException e) {
         return;
       } catch (RuntimeException e) {
-        LOG.error("event=metadata_follower_failed appliedIndex={}", catalog.image().index(), e);
+        LOG.error("event=metadata_follower_failed appliedIndex={}", catalog.replayed().index(), e);
         fatal.accept(e);
         return;
       }
@@ -97,7 +99,7 @@ public final class MetadataFollower implements AutoCloseable {
 
   /** Fetches and applies a page of entries or a snapshot. Returns false if the response had nothing usable. */
   boolean round() throws InterruptedException {
-    long applied = catalog.image().index();
+    long applied = catalog.replayed().index();
     long committed = catalog.commitIndex();
     String problem;
     try {
@@ -162,7 +164,7 @@ public final class MetadataFollower implements AutoCloseable {
   }
 
   private void apply(List<MetadataPage.Entry> entries) {
-    EntryBatch batch = new EntryBatch(catalog, listener);
+    EntryBatch batch = new EntryBatch(catalog, publisher);
     for (MetadataPage.Entry entry : entries) {
       batch.add(entry.index(), entry.term(), MetadataJson.decode(entry.records()));
     }
@@ -171,7 +173,7 @@ public final class MetadataFollower implements AutoCloseable {
 
   /** Loads the current controller's latest snapshot. Returns null on success, or else why it is unusable. */
   private @Nullable String loadSnapshot() throws IOException, InterruptedException {
-    MetadataImage before = catalog.image();
+    MetadataImage before = catalog.replayed();
     MetadataDelta delta;
     try (MetadataSnapshot snapshot = source.snapshot()) {
       String clusterMismatch = clusterMismatch(snapshot.clusterId());
@@ -187,8 +189,7 @@ public final class MetadataFollower implements AutoCloseable {
       return unusable(e);
     }
     unusableSnapshots = 0;
-    listener.onDelta(delta);
-    catalog.publish(delta.image());
+    publisher.onDelta(delta);
     LOG.info("event=snapshot_loaded from={} to={} term={} topics={} changedPartitions={} deletedTopics={}",
         before.index(), delta.image().index(), delta.image().term(), delta.image().topicCount(),
         delta.changedPartitions().size(), delta.deletedTopics().size());

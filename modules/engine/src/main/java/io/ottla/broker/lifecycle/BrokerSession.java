@@ -1,8 +1,12 @@
 package io.ottla.broker.lifecycle;
 
 import io.ottla.broker.catalog.MetadataCatalog;
+import io.ottla.common.metadata.ConfigResource;
+import io.ottla.common.metadata.MetadataImage;
+import io.ottla.common.metadata.MetadataLevel;
 import io.ottla.common.time.MonotonicClock;
 import io.ottla.common.wire.broker.HeartbeatResponse;
+import java.util.Optional;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 import java.util.function.LongSupplier;
@@ -80,6 +84,34 @@ public final class BrokerSession {
   /** Returns the metadata level in the newest metadata that this broker has. */
   public int metadataLevel() {
     return catalog.image().level();
+  }
+
+  /**
+   * Returns whether the broker may act on an image. An image without this process's registration may be outdated, and
+   * this version cannot serve a cluster below the level of the last release.
+   */
+  public boolean mayActOn(MetadataImage image) {
+    return includesRegistration(image) && image.level() >= MetadataLevel.RELEASE_0_4;
+  }
+
+  /**
+   * Returns the cause and the remedy if the cluster's metadata level keeps this broker from serving. A cluster without
+   * settings is new, and gets its level when it is bootstrapped.
+   */
+  public Optional<String> levelProblem() {
+    MetadataImage image = catalog.replayed();
+    if (!includesRegistration(image) || mayActOn(image) || image.configs(ConfigResource.CLUSTER).isEmpty()) {
+      return Optional.empty();
+    }
+    return Optional.of("The broker requires " + MetadataLevel.FEATURE + " " + MetadataLevel.RELEASE_0_4
+        + ", but the cluster has " + image.level() + ". If the other nodes run version 0.4.0, run `ottla features "
+        + "upgrade` against one of their brokers, and then continue the rolling upgrade. Alternatively, stop all older "
+        + "nodes and start them with this version; the controller then raises the level automatically.");
+  }
+
+  private boolean includesRegistration(MetadataImage image) {
+    long epoch = brokerEpoch;
+    return epoch != NO_EPOCH && image.index() >= epoch;
   }
 
   /** Returns the epoch of the registration, or {@link #NO_EPOCH}. */

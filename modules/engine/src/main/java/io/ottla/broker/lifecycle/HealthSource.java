@@ -48,6 +48,11 @@ public interface HealthSource {
     return Optional.empty();
   }
 
+  /** See {@link BrokerSession#levelProblem}. */
+  default Optional<String> levelProblem() {
+    return Optional.empty();
+  }
+
   ProducerCounts producers();
 
   default DirectoryUse use(String logDir) {

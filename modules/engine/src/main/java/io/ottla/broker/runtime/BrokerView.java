@@ -1,8 +1,8 @@
 package io.ottla.broker.runtime;
 
-import java.time.Duration;
-
 import io.ottla.common.metadata.MetadataImage;
+import java.time.Duration;
+import java.util.Optional;
 
 /** A read-only view of this broker's registration and of the cluster metadata. Implementations are thread-safe. */
 public interface BrokerView {
@@ -14,8 +14,16 @@ public interface BrokerView {
   /** Returns the cluster id, or an empty string before the first registration. */
   String clusterId();
 
-  /** Returns the latest metadata image that the replicas have applied. */
+  /**
+   * Returns the latest metadata image that the replicas have applied. It is empty until the metadata includes this
+   * broker's registration and has a level that the broker can serve.
+   */
   MetadataImage image();
+
+  /** Returns the cause and the remedy if the cluster's metadata level keeps this broker from serving. */
+  default Optional<String> levelProblem() {
+    return Optional.empty();
+  }
 
   /**
    * Returns whether {@link #image()} may be stale because this process was paused or cut off from the network and has

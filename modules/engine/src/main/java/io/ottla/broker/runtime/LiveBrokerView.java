@@ -1,11 +1,11 @@
 package io.ottla.broker.runtime;
 
-import java.time.Duration;
-import java.util.function.LongSupplier;
-
 import io.ottla.broker.catalog.MetadataCatalog;
 import io.ottla.broker.lifecycle.BrokerSession;
 import io.ottla.common.metadata.MetadataImage;
+import java.time.Duration;
+import java.util.Optional;
+import java.util.function.LongSupplier;
 
 /** The {@link BrokerView} of a running broker, backed by its session and its metadata cache. Thread-safe. */
 public final class LiveBrokerView implements BrokerView {
@@ -46,6 +46,11 @@ public final class LiveBrokerView implements BrokerView {
   @Override
   public MetadataImage image() {
     return catalog.image();
+  }
+
+  @Override
+  public Optional<String> levelProblem() {
+    return session.levelProblem();
   }
 
   @Override

@@ -27,7 +27,7 @@ class MetadataFollowerTest {
     return new MetadataFollower(new FakeMetadataSource(controllers), catalog, delta -> {
       assertThat(catalog.image()).as("the listener acts before others see it (M36)").isSameAs(delta.before());
       deltas.add(delta);
-    }, () -> MetadataLog.CLUSTER, cause -> {
+    }, _ -> true, () -> MetadataLog.CLUSTER, cause -> {
       throw new AssertionError(cause);
     });
   }
@@ -256,7 +256,7 @@ class MetadataFollowerTest {
       public void next() {
       }
     };
-    MetadataFollower follower = new MetadataFollower(gap, catalog, deltas::add, () -> "", cause -> {});
+    MetadataFollower follower = new MetadataFollower(gap, catalog, deltas::add, _ -> true, () -> "", cause -> {});
     assertThat(follower.round()).isFalse();
     assertThat(deltas).isEmpty();
   }
@@ -327,7 +327,7 @@ class MetadataFollowerTest {
       public void next() {
       }
     };
-    MetadataFollower follower = new MetadataFollower(newer, catalog, deltas::add, () -> "", cause -> {});
+    MetadataFollower follower = new MetadataFollower(newer, catalog, deltas::add, _ -> true, () -> "", cause -> {});
     assertThatThrownBy(follower::round).isInstanceOf(MetadataReplayException.class);
   }
 }

@@ -8,6 +8,10 @@ public final class Leases {
   private Leases() {
   }
 
+  public static void register(BrokerSession session, long brokerEpoch) {
+    session.registered(brokerEpoch);
+  }
+
   public static void grant(BrokerSession session) {
     session.acknowledged(session.now(), new HeartbeatResponse(false, false, true, 1, 0, null));
   }

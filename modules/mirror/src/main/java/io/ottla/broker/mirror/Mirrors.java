@@ -37,9 +37,7 @@ public final class Mirrors implements MetadataListener, AutoCloseable {
   }
 
   private synchronized void reconcile(MetadataImage image) {
-    // The metadata before this process's registration may have mirrors that were deleted long ago.
-    boolean isCurrent = !closed && view.brokerEpoch() >= 0 && image.index() >= view.brokerEpoch();
-    Map<String, Mirror> wanted = isCurrent ? image.mirrors().all() : Map.of();
+    Map<String, Mirror> wanted = closed ? Map.of() : image.mirrors().all();
     running.entrySet().removeIf(entry -> {
       Mirror mirror = wanted.get(entry.getKey());
       boolean isGone = mirror == null || !entry.getValue().isFor(mirror);
