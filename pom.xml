@@ -105,13 +105,17 @@
     <slow.tags>faults | containers | quorum | replication | groups | queues | schemas | recovery | mirror | security | clients | console | examples | operations</slow.tags>
     <unit.tags>!(always | ${slow.tags})</unit.tags>
     <it.tags>smoke</it.tags>
-    <ottla.sim.seeds>10</ottla.sim.seeds>
+    <ottla.sim.seeds>1</ottla.sim.seeds>
+    <!-- Whether the selected tests use the archive or the ZIP file of ottla-server. -->
+    <tests.need.archives>false</tests.need.archives>
     <!-- Whether integration tests create the nodes' AOT caches, which pays off only when many nodes start. -->
     <ottla.cluster.aot>false</ottla.cluster.aot>
     <java.lints>-Xlint:all,-processing,-serial,-classfile,-this-escape</java.lints>
     <argLine/>
     <!-- Most test runs are too short to benefit from the optimising JIT compiler. -->
     <test.compiler.level>1</test.compiler.level>
+    <!-- The rounds of a password hash in the unit tests. Real nodes, also those of tests, use the default. -->
+    <test.password.rounds>100</test.password.rounds>
     <test.jvm.args>-Xmx1g -XX:+UseSerialGC -XX:TieredStopAtLevel=${test.compiler.level} --enable-native-access=ALL-UNNAMED --sun-misc-unsafe-memory-access=allow -XX:+EnableDynamicAgentLoading -Xshare:auto</test.jvm.args>
   </properties>
 
@@ -272,6 +276,9 @@
             <groups>${unit.tags}</groups>
             <systemPropertyVariables>
               <ottla.sim.seeds>${ottla.sim.seeds}</ottla.sim.seeds>
+              <ottla.test.password.rounds>${test.password.rounds}</ottla.test.password.rounds>
+              <!-- The architecture rules need only the names of the libraries' classes. -->
+              <archunit.resolveMissingDependenciesFromClassPath>false</archunit.resolveMissingDependenciesFromClassPath>
               <ottla.root>${maven.multiModuleProjectDirectory}</ottla.root>
             </systemPropertyVariables>
           </configuration>
@@ -342,11 +349,13 @@
 
   <profiles>
     <profile>
-      <!-- `mvn verify -Palways` adds the security cases and one scenario of each Kafka client, as CI does. -->
+      <!-- `mvn verify -Palways` adds the tests tagged `always` and nine more seeds, as CI does. -->
       <id>always</id>
       <properties>
         <unit.tags>!(${slow.tags})</unit.tags>
         <it.tags>smoke | always</it.tags>
+        <ottla.sim.seeds>10</ottla.sim.seeds>
+        <tests.need.archives>true</tests.need.archives>
       </properties>
     </profile>
     <profile>
@@ -356,6 +365,8 @@
       <properties>
         <unit.tags>${tag}</unit.tags>
         <it.tags>${tag}</it.tags>
+        <ottla.sim.seeds>10</ottla.sim.seeds>
+        <tests.need.archives>true</tests.need.archives>
         <ottla.cluster.aot>true</ottla.cluster.aot>
       </properties>
     </profile>
@@ -372,7 +383,10 @@
       <!-- `mvn verify -Dit.test=BackupIT` runs that integration test, whatever its tags are, and no unit tests. -->
       <id>named-integration-test</id>
       <activation><property><name>it.test</name></property></activation>
-      <properties><it.tags>any() | none()</it.tags></properties>
+      <properties>
+        <it.tags>any() | none()</it.tags>
+        <tests.need.archives>true</tests.need.archives>
+      </properties>
       <build>
         <plugins>
           <plugin>

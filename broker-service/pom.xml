@@ -11,8 +11,6 @@
   <name>Ottla :: broker-service</name>
   <description>The broker application: the REST API, the web console, and the wiring of the broker's modules.</description>
   <properties>
-    <!-- Without the optimising JIT compiler, password hashing takes minutes. -->
-    <test.compiler.level>4</test.compiler.level>
     <!-- Many tests wait for sockets, so two JVMs run them. -->
     <forkCount>2</forkCount>
   </properties>

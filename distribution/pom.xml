@@ -26,6 +26,23 @@
   <build>
     <plugins>
       <plugin>
+        <!-- Plain `mvn verify` runs no test that needs this module's file. `package` and `install` always build it. -->
+        <groupId>org.codehaus.mojo</groupId>
+        <artifactId>build-helper-maven-plugin</artifactId>
+        <executions>
+          <execution>
+            <goals><goal>regex-property</goal></goals>
+            <configuration>
+              <name>archives.skip</name>
+              <value>${session.goals} ${tests.need.archives}</value>
+              <regex>^\[(clean, )?verify\] false$</regex>
+              <replacement>true</replacement>
+              <failIfNoMatch>false</failIfNoMatch>
+            </configuration>
+          </execution>
+        </executions>
+      </plugin>
+      <plugin>
         <!-- The three applications share most libraries, so they are unpacked into one directory. -->
         <groupId>org.apache.maven.plugins</groupId>
         <artifactId>maven-antrun-plugin</artifactId>
@@ -35,6 +52,7 @@
             <phase>package</phase>
             <goals><goal>run</goal></goals>
             <configuration>
+              <skip>${archives.skip}</skip>
               <target>
                 <delete dir="${apps}"/>
                 <macrodef name="unpack">
@@ -65,6 +83,7 @@
             <phase>package</phase>
             <goals><goal>single</goal></goals>
             <configuration>
+              <skipAssembly>${archives.skip}</skipAssembly>
               <finalName>ottla-${project.version}</finalName>
               <appendAssemblyId>false</appendAssemblyId>
               <descriptors><descriptor>src/main/archive/archive.xml</descriptor></descriptors>

@@ -13,6 +13,10 @@
   <name>Ottla :: formats</name>
   <description>Converts user data (encodings, JSON, CSV) to and from record keys and values. Shared by the brokers and the CLI.</description>
 
+  <properties>
+    <!-- This module tests the default. -->
+    <test.password.rounds/>
+  </properties>
   <dependencies>
     <dependency><groupId>com.fasterxml.jackson.core</groupId><artifactId>jackson-core</artifactId></dependency>
   </dependencies>

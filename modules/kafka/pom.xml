@@ -9,10 +9,6 @@
   <artifactId>kafka</artifactId>
   <name>Ottla :: kafka</name>
   <description>The Kafka protocol.</description>
-  <properties>
-    <!-- Without the optimising JIT compiler, password hashing takes minutes. -->
-    <test.compiler.level>4</test.compiler.level>
-  </properties>
   <dependencies>
     <dependency><groupId>io.ottla</groupId><artifactId>groups</artifactId></dependency>
     <dependency><groupId>io.ottla</groupId><artifactId>queues</artifactId></dependency>

@@ -30,6 +30,23 @@
   <build>
     <plugins>
       <plugin>
+        <!-- Plain `mvn verify` runs no test that needs this module's file. `package` and `install` always build it. -->
+        <groupId>org.codehaus.mojo</groupId>
+        <artifactId>build-helper-maven-plugin</artifactId>
+        <executions>
+          <execution>
+            <goals><goal>regex-property</goal></goals>
+            <configuration>
+              <name>archives.skip</name>
+              <value>${session.goals} ${tests.need.archives}</value>
+              <regex>^\[(clean, )?verify\] false$</regex>
+              <replacement>true</replacement>
+              <failIfNoMatch>false</failIfNoMatch>
+            </configuration>
+          </execution>
+        </executions>
+      </plugin>
+      <plugin>
         <groupId>org.apache.maven.plugins</groupId>
         <artifactId>maven-antrun-plugin</artifactId>
         <executions>
@@ -38,6 +55,7 @@
             <phase>prepare-package</phase>
             <goals><goal>run</goal></goals>
             <configuration>
+              <skip>${archives.skip}</skip>
               <target>
                 <delete dir="${server.directory}"/>
                 <!-- The jars are already compressed. The fixed time keeps the build reproducible. -->

@@ -9,10 +9,6 @@
   <artifactId>records</artifactId>
   <name>Ottla :: records</name>
   <description>Produce and read operations, administration, the schema registry, security, and the coordinators' runtime.</description>
-  <properties>
-    <!-- Without the optimising JIT compiler, password hashing takes minutes. -->
-    <test.compiler.level>4</test.compiler.level>
-  </properties>
   <dependencies>
     <dependency><groupId>io.ottla</groupId><artifactId>schemas</artifactId></dependency>
     <dependency><groupId>org.springframework.security</groupId><artifactId>spring-security-oauth2-jose</artifactId></dependency>

@@ -18,7 +18,8 @@ public final class PasswordVerifier {
   public static final int MAX_LENGTH = 256;
 
   private static final String SCHEME = "pbkdf2-sha256";
-  private static final int ROUNDS = 600_000;
+  /** The rounds of a new verifier. The unit tests lower them with the system property. */
+  public static final int ROUNDS = Integer.getInteger("ottla.test.password.rounds", 600_000);
   private static final int HASH_BITS = 256;
   private static final int SALT_BYTES = 16;
 

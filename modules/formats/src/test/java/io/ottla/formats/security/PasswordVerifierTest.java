@@ -3,6 +3,7 @@ package io.ottla.formats.security;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import java.security.SecureRandom;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -13,6 +14,11 @@ class PasswordVerifierTest {
   void theHashIsThatOfTheStandard() {
     assertThat(PasswordVerifier.of("Password", "NaCl".getBytes(UTF_8), 80_000))
         .isEqualTo("pbkdf2-sha256$80000$TmFDbA==$TdzY9guYviGDDO5e8icB+WQaRBjQTAQUrv8Ih2s0q1Y=");
+  }
+
+  @Test
+  void aNewVerifierHasTheRoundsThatOwaspRecommends() {
+    assertThat(PasswordVerifier.of("correct horse", new SecureRandom())).startsWith("pbkdf2-sha256$600000$");
   }
 
   @ParameterizedTest

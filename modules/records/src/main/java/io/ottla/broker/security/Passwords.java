@@ -23,7 +23,7 @@ import org.jspecify.annotations.Nullable;
 final class Passwords implements AutoCloseable {
   /** A dummy hash to check for unknown users, so that the response time does not reveal whether a user exists. */
   private static final String DUMMY_VERIFIER =
-      "pbkdf2-sha256$600000$" + Base64.getEncoder().encodeToString(new byte[16]) + "$"
+      "pbkdf2-sha256$" + PasswordVerifier.ROUNDS + "$" + Base64.getEncoder().encodeToString(new byte[16]) + "$"
           + Base64.getEncoder().encodeToString(new byte[32]);
   private static final int WAITING_PER_THREAD = 8;
   /** The pause after a wrong password, as a multiple of the time that the check took. */
