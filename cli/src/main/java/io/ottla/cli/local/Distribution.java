@@ -2,6 +2,7 @@ package io.ottla.cli.local;
 
 import io.ottla.cli.terminal.CommandFailure;
 import io.ottla.cli.terminal.ExitCode;
+import io.ottla.formats.security.Digests;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.UncheckedIOException;
@@ -11,7 +12,6 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 import java.security.MessageDigest;
-import java.security.NoSuchAlgorithmException;
 import java.util.Comparator;
 import java.util.HexFormat;
 import java.util.List;
@@ -194,7 +194,7 @@ public final class Distribution {
             .append(Files.getAttribute(file, "unix:ino")).append(' ').append(Files.getAttribute(file, "unix:ctime"))
             .append('\n');
       }
-      MessageDigest digest = sha256();
+      MessageDigest digest = Digests.sha256();
       digest.update(seen.toString().getBytes(StandardCharsets.UTF_8));
       return name(digest);
     } catch (IOException e) {
@@ -204,20 +204,12 @@ public final class Distribution {
 
   private static String contentHash(Path jar) throws IOException {
     try (InputStream in = Files.newInputStream(jar)) {
-      MessageDigest digest = sha256();
+      MessageDigest digest = Digests.sha256();
       byte[] buffer = new byte[1 << 16];
       for (int count = in.read(buffer); count >= 0; count = in.read(buffer)) {
         digest.update(buffer, 0, count);
       }
       return name(digest);
-    }
-  }
-
-  private static MessageDigest sha256() {
-    try {
-      return MessageDigest.getInstance("SHA-256");
-    } catch (NoSuchAlgorithmException e) {
-      throw new IllegalStateException(e);
     }
   }
 

@@ -3,13 +3,13 @@ package io.ottla.cli.mirrors;
 import io.ottla.cli.terminal.CommandFailure;
 import io.ottla.cli.terminal.ExitCode;
 import io.ottla.cli.terminal.Progress;
+import io.ottla.formats.Backoff;
 import java.time.Duration;
 import java.util.function.Supplier;
 
 /** Retries the reads of a long-running command with exponential backoff, so that a leader change does not end it. */
 final class Retries {
-  private static final long FIRST_PAUSE_MS = 50;
-  private static final long LONGEST_PAUSE_MS = 2_000;
+  private static final Backoff BACKOFF = new Backoff(50, 2_000);
 
   private Retries() {
   }
@@ -17,7 +17,7 @@ final class Retries {
   /** Retries while no broker is reachable or able to serve the request, for at most the given time. */
   static <T> T read(Duration retryFor, Supplier<T> request) throws InterruptedException {
     long startMs = Progress.nowMs();
-    for (long pauseMs = FIRST_PAUSE_MS;; pauseMs = Math.min(LONGEST_PAUSE_MS, 2 * pauseMs)) {
+    for (long pauseMs = BACKOFF.firstMs();; pauseMs = BACKOFF.nextMs(pauseMs)) {
       try {
         return request.get();
       } catch (CommandFailure failure) {

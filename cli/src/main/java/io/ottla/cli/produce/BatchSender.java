@@ -5,6 +5,7 @@ import io.ottla.cli.produce.Delivery.Fate;
 import io.ottla.cli.produce.ProduceClient.Request;
 import io.ottla.cli.terminal.CommandFailure;
 import io.ottla.cli.terminal.ExitCode;
+import io.ottla.formats.Backoff;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -25,8 +26,7 @@ import org.jspecify.annotations.Nullable;
  * Without keys, a retry is a new request with the records that have failed.
  */
 final class BatchSender {
-  private static final long FIRST_PAUSE_MS = 50;
-  private static final long LONGEST_PAUSE_MS = 1000;
+  private static final Backoff BACKOFF = new Backoff(50, 1000);
   private final ProduceClient client;
   private final Policy policy;
   private final Tally tally;
@@ -116,7 +116,7 @@ final class BatchSender {
     Attempt attempt = settle(request, batch, delivery);
     // With a key, the wait for an unresponsive broker does not use up the time for asking the other brokers.
     long deadline = (client.usesKeys() ? System.nanoTime() : firstSentNs) + policy.retryFor().toNanos();
-    long pauseMs = FIRST_PAUSE_MS;
+    long pauseMs = BACKOFF.firstMs();
     for (int serverOffset = 1; !attempt.again().isEmpty() && attempt.retry() != Retry.REMAINDER; serverOffset++) {
       List<InputRecord> left = attempt.again();
       if (delivery instanceof Delivery.Throttled(_, Duration delay)) {
@@ -128,7 +128,7 @@ final class BatchSender {
       }
       retrying.set(true);
       Thread.sleep(pauseMs);
-      pauseMs = Math.min(LONGEST_PAUSE_MS, pauseMs * 2);
+      pauseMs = BACKOFF.nextMs(pauseMs);
       String reachedLimit = client.usesKeys() ? reachedKeyLimit(request, firstSentNs) : null;
       boolean keyMayExpire = reachedLimit != null;
       if (keyMayExpire && mustKeepKey(left)) {

@@ -9,12 +9,12 @@ import io.ottla.cli.produce.InputRecord.Header;
 import io.ottla.formats.Timestamps;
 import io.ottla.formats.json.JsonLimits;
 import io.ottla.formats.json.Utf8;
+import io.ottla.formats.security.Digests;
 import java.io.IOException;
 import java.math.BigDecimal;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.security.MessageDigest;
-import java.security.NoSuchAlgorithmException;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Base64;
@@ -123,7 +123,7 @@ public final class RecordLineParser {
   public static String digest(byte[] text) throws IOException {
     try {
       InputRecord parsed = new RecordLineParser(1, text, true, true).parse();
-      MessageDigest digest = MessageDigest.getInstance("SHA-256");
+      MessageDigest digest = Digests.sha256();
       update(digest, parsed.key());
       update(digest, parsed.value());
       for (Header header : parsed.headers()) {
@@ -133,8 +133,6 @@ public final class RecordLineParser {
       return Base64.getEncoder().encodeToString(digest.digest());
     } catch (BadLine e) {
       throw new IOException("a record is invalid: " + e.reason(), e);
-    } catch (NoSuchAlgorithmException e) {
-      throw new IllegalStateException("every Java runtime has SHA-256", e);
     }
   }
 

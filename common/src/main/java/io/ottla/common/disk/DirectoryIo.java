@@ -4,6 +4,7 @@ import io.ottla.common.error.ErrorCode;
 import io.ottla.common.error.OttlaException;
 import io.ottla.common.process.NodeThreads;
 import io.ottla.common.time.MonotonicClock;
+import io.ottla.formats.Backoff;
 import java.io.IOException;
 import java.util.Optional;
 import java.util.Set;
@@ -47,7 +48,7 @@ public final class DirectoryIo {
    * replicate it.
    */
   static final int MAX_HAND_OFFS = 32;
-  private static final long CHECK_MS = 20;
+  private static final Backoff CHECKS = new Backoff(1, 20);
   private static final ThreadLocal<Runnable> PROGRESS = ThreadLocal.withInitial(() -> () -> {});
 
   private final String name;
@@ -316,7 +317,7 @@ public final class DirectoryIo {
     boolean interrupted = false;
     try {
       // The first waits are short: they only have to outlast a holder that does no I/O.
-      for (long waitMs = 1;; waitMs = Math.min(CHECK_MS, 2 * waitMs)) {
+      for (long waitMs = CHECKS.firstMs();; waitMs = CHECKS.nextMs(waitMs)) {
         try {
           if (acquire.within(waitMs, TimeUnit.MILLISECONDS)) {
             return true;

@@ -7,10 +7,10 @@ import io.ottla.common.metadata.registry.RegistryImage;
 import io.ottla.common.metadata.registry.StoredSchema;
 import io.ottla.common.metadata.registry.Subject;
 import io.ottla.common.metadata.registry.SubjectVersion;
+import io.ottla.formats.security.Digests;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.security.MessageDigest;
-import java.security.NoSuchAlgorithmException;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.Map;
@@ -32,13 +32,9 @@ final class ImageDigest {
   }
 
   static String of(MetadataImage image) {
-    try {
-      ImageDigest digest = new ImageDigest(MessageDigest.getInstance("SHA-256"));
-      digest.write(image);
-      return digest.finish();
-    } catch (NoSuchAlgorithmException e) {
-      throw new IllegalStateException("SHA-256 is not available in this JDK", e);
-    }
+    ImageDigest digest = new ImageDigest(Digests.sha256());
+    digest.write(image);
+    return digest.finish();
   }
 
   private String finish() {

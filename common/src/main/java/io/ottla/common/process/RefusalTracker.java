@@ -1,5 +1,7 @@
 package io.ottla.common.process;
 
+import io.ottla.formats.Backoff;
+
 /**
  * The state machine behind {@link ProcessWatch}. From the results of connection attempts, it decides whether a process
  * has exited and when to try again. It reads no clock: all times are arguments, in monotonic milliseconds. This class
@@ -7,12 +9,11 @@ package io.ottla.common.process;
  */
 public final class RefusalTracker {
   private static final long UNPROVEN_PAUSE_MS = 50;
-  private static final long FIRST_PAUSE_MS = 100;
-  private static final long MAX_PAUSE_MS = 2_000;
+  private static final Backoff BACKOFF = new Backoff(100, 2_000);
   /** If several connections in a row are lost within this time, reconnecting is delayed. */
   private static final long SHORT_LIFE_MS = 1_000;
   private static final int SHORT_LIVES_FREE = 3;
-  private static final long MAX_SHORT_LIFE_PAUSE_MS = 500;
+  private static final Backoff SHORT_LIFE_BACKOFF = new Backoff(10, 500);
   private static final int MAX_SHORT_LIVES = 30;
   private static final long NONE = Long.MIN_VALUE;
 
@@ -20,7 +21,7 @@ public final class RefusalTracker {
   private final long unprovenMs;
   private boolean proven;
   private long refusingSinceMs = NONE;
-  private long pauseMs = FIRST_PAUSE_MS;
+  private long pauseMs = BACKOFF.firstMs();
   private int shortLives;
 
   /**
@@ -50,7 +51,7 @@ public final class RefusalTracker {
   public void connected() {
     proven = true;
     refusingSinceMs = NONE;
-    pauseMs = FIRST_PAUSE_MS;
+    pauseMs = BACKOFF.firstMs();
   }
 
   /**
@@ -62,7 +63,7 @@ public final class RefusalTracker {
   public long lost(long livedMs) {
     shortLives = livedMs < SHORT_LIFE_MS ? Math.min(shortLives + 1, MAX_SHORT_LIVES) : 0;
     int excess = shortLives - SHORT_LIVES_FREE;
-    return excess <= 0 ? 0 : Math.min(MAX_SHORT_LIFE_PAUSE_MS, 5L << Math.min(excess, 10));
+    return excess <= 0 ? 0 : SHORT_LIFE_BACKOFF.pauseMs(excess - 1);
   }
 
   /** Records a connection attempt, started at {@code startMs}, in which every address refused the connection. */
@@ -87,7 +88,7 @@ public final class RefusalTracker {
 
   private long nextPause() {
     long now = pauseMs;
-    pauseMs = Math.min(MAX_PAUSE_MS, 2 * pauseMs);
+    pauseMs = BACKOFF.nextMs(pauseMs);
     return now;
   }
 }

@@ -1,8 +1,8 @@
 package io.ottla.common.security;
 
+import io.ottla.formats.security.Digests;
 import java.nio.charset.StandardCharsets;
 import java.security.MessageDigest;
-import java.security.NoSuchAlgorithmException;
 import java.util.Base64;
 
 /**
@@ -20,12 +20,8 @@ public record ApiKey(String id, String user, String hash, String description, lo
 
   /** Returns the Base64 SHA-256 hash of a key's secret, which is given exactly as clients send it. */
   public static String hashOf(String secret) {
-    try {
-      byte[] hash = MessageDigest.getInstance("SHA-256").digest(secret.getBytes(StandardCharsets.UTF_8));
-      return Base64.getEncoder().encodeToString(hash);
-    } catch (NoSuchAlgorithmException e) {
-      throw new IllegalStateException("every JDK has SHA-256", e);
-    }
+    byte[] hash = Digests.sha256().digest(secret.getBytes(StandardCharsets.UTF_8));
+    return Base64.getEncoder().encodeToString(hash);
   }
 
   /** Returns whether the secret belongs to this key. */

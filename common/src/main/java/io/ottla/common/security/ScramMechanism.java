@@ -1,7 +1,7 @@
 package io.ottla.common.security;
 
+import io.ottla.formats.security.Digests;
 import java.security.GeneralSecurityException;
-import java.security.MessageDigest;
 import java.util.Arrays;
 import java.util.Optional;
 import javax.crypto.Mac;
@@ -57,11 +57,7 @@ public enum ScramMechanism {
   }
 
   byte[] hash(byte[] data) {
-    try {
-      return MessageDigest.getInstance("SHA-" + bits).digest(data);
-    } catch (GeneralSecurityException e) {
-      throw unavailable(e);
-    }
+    return Digests.of("SHA-" + bits).digest(data);
   }
 
   private IllegalStateException unavailable(GeneralSecurityException cause) {

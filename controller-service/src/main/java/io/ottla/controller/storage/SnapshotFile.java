@@ -1,9 +1,9 @@
 package io.ottla.controller.storage;
 
 import io.ottla.controller.raft.Snapshot;
+import io.ottla.formats.security.Digests;
 import java.nio.ByteBuffer;
 import java.security.MessageDigest;
-import java.security.NoSuchAlgorithmException;
 import java.util.Arrays;
 import java.util.HexFormat;
 
@@ -55,7 +55,7 @@ record SnapshotFile(Snapshot snapshot, String clusterId, long stateStart, long s
 
   private static long checkDigest(DiskFile file, long end, SnapshotFormat.Footer footer)
       throws CorruptSnapshotException {
-    MessageDigest digest = sha256();
+    MessageDigest digest = Digests.sha256();
     ByteBuffer buffer = ByteBuffer.allocate(BUFFER_BYTES);
     long lines = 0;
     for (long position = 0; position < end; position += buffer.limit()) {
@@ -95,14 +95,6 @@ record SnapshotFile(Snapshot snapshot, String clusterId, long stateStart, long s
       }
     }
     return -1;
-  }
-
-  static MessageDigest sha256() {
-    try {
-      return MessageDigest.getInstance("SHA-256");
-    } catch (NoSuchAlgorithmException e) {
-      throw new IllegalStateException("every Java platform has SHA-256", e);
-    }
   }
 
   /** Thrown if a snapshot file is incomplete or corrupt. The message is worded to follow the file's name. */

@@ -1,5 +1,6 @@
 package io.ottla.controller.storage;
 
+import io.ottla.formats.security.Digests;
 import java.io.OutputStream;
 import java.nio.ByteBuffer;
 import java.security.MessageDigest;
@@ -15,7 +16,7 @@ final class SnapshotOutput extends OutputStream {
   private static final int BUFFER_BYTES = 64 * 1024;
 
   private final DiskFile file;
-  private final MessageDigest digest = SnapshotFile.sha256();
+  private final MessageDigest digest = Digests.sha256();
   private final ByteBuffer buffer = ByteBuffer.allocate(BUFFER_BYTES);
   private long position;
   private long flushedTo;

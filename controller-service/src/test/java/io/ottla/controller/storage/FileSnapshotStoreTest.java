@@ -11,6 +11,7 @@ import io.ottla.controller.raft.Voter;
 import io.ottla.controller.raft.VoterSet;
 import io.ottla.controller.raft.port.SnapshotStore;
 import io.ottla.controller.raft.port.SnapshotStoreContract;
+import io.ottla.formats.security.Digests;
 import java.io.InputStream;
 import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;
@@ -103,7 +104,7 @@ final class FileSnapshotStoreTest {
 
   private static String sha256(String text) {
     return java.util.HexFormat.of()
-        .formatHex(SnapshotFile.sha256().digest(text.getBytes(StandardCharsets.UTF_8)));
+        .formatHex(Digests.sha256().digest(text.getBytes(StandardCharsets.UTF_8)));
   }
 
   @Test

@@ -1,10 +1,10 @@
 package io.ottla.broker.http.api;
 
+import io.ottla.formats.security.Digests;
 import jakarta.servlet.http.HttpServletRequest;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.security.MessageDigest;
-import java.security.NoSuchAlgorithmException;
 import java.util.Collections;
 import java.util.Locale;
 import java.util.Objects;
@@ -20,11 +20,7 @@ final class Fingerprint {
   private final MessageDigest hash;
 
   private Fingerprint() {
-    try {
-      hash = MessageDigest.getInstance("SHA-256");
-    } catch (NoSuchAlgorithmException e) {
-      throw new IllegalStateException("every Java runtime has SHA-256", e);
-    }
+    hash = Digests.sha256();
   }
 
   /** @param body the decompressed body */

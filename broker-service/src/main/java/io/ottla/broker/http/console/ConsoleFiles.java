@@ -3,11 +3,11 @@ package io.ottla.broker.http.console;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.ottla.common.wire.WireJson;
+import io.ottla.formats.security.Digests;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.security.MessageDigest;
-import java.security.NoSuchAlgorithmException;
 import java.util.Base64;
 import java.util.HexFormat;
 import java.util.List;
@@ -20,8 +20,8 @@ import java.util.zip.GZIPOutputStream;
 import org.jspecify.annotations.Nullable;
 import org.springframework.core.io.ClassPathResource;
 import org.springframework.core.io.Resource;
-import org.springframework.core.io.support.PropertiesLoaderUtils;
 import org.springframework.core.io.support.PathMatchingResourcePatternResolver;
+import org.springframework.core.io.support.PropertiesLoaderUtils;
 
 /**
  * The console's files and those of its libraries, read once from the class path. Their URLs contain a hash of all
@@ -58,7 +58,7 @@ final class ConsoleFiles {
     } catch (IOException e) {
       throw new UncheckedIOException("cannot read the console's files", e);
     }
-    MessageDigest all = sha256();
+    MessageDigest all = Digests.sha256();
     files.forEach((name, content) -> {
       all.update(name.getBytes(UTF_8));
       all.update(content);
@@ -76,7 +76,7 @@ final class ConsoleFiles {
         .replace("{{assets}}", directory);
     // Browsers accept an import map only inline, so the policy names its hash.
     policy = "default-src 'none'; script-src 'self' 'sha256-"
-        + Base64.getEncoder().encodeToString(sha256().digest(imports.getBytes(UTF_8)))
+        + Base64.getEncoder().encodeToString(Digests.sha256().digest(imports.getBytes(UTF_8)))
         + "'; style-src 'self'; img-src 'self' data:; connect-src 'self'; font-src 'self'; base-uri 'self'; "
         + "form-action 'self'; frame-ancestors 'none'; require-trusted-types-for 'script'";
   }
@@ -107,14 +107,6 @@ final class ConsoleFiles {
       imports.put(library.name() + "/", root);
     }
     return new String(WireJson.write(Map.of("imports", imports)), UTF_8);
-  }
-
-  private static MessageDigest sha256() {
-    try {
-      return MessageDigest.getInstance("SHA-256");
-    } catch (NoSuchAlgorithmException e) {
-      throw new IllegalStateException("every Java runtime has SHA-256", e);
-    }
   }
 
   private static byte[] gzip(byte[] content) {

@@ -3,9 +3,9 @@ package io.ottla.common.metadata.registry;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static java.util.Objects.requireNonNull;
 
+import io.ottla.formats.security.Digests;
 import java.nio.ByteBuffer;
 import java.security.MessageDigest;
-import java.security.NoSuchAlgorithmException;
 import java.util.List;
 import java.util.UUID;
 import org.jspecify.annotations.Nullable;
@@ -28,7 +28,7 @@ public record SchemaContent(SchemaType type, String text, List<SchemaReference> 
 
   /** Computes the hash of all components. Image digests include it, so its input must not change. */
   public Fingerprint fingerprint() {
-    MessageDigest hash = digest("SHA-256");
+    MessageDigest hash = Digests.sha256();
     update(hash, type.name());
     update(hash, text);
     update(hash, references.size());
@@ -46,7 +46,7 @@ public record SchemaContent(SchemaType type, String text, List<SchemaReference> 
 
   /** Computes the guid of a new schema: the MD5 of the text, the references and any metadata. */
   public UUID guid() {
-    MessageDigest hash = digest("MD5");
+    MessageDigest hash = Digests.of("MD5");
     hash.update(text.getBytes(UTF_8));
     for (SchemaReference reference : references) {
       hash.update(reference.name().getBytes(UTF_8));
@@ -79,13 +79,5 @@ public record SchemaContent(SchemaType type, String text, List<SchemaReference> 
 
   private static void update(MessageDigest hash, int number) {
     hash.update(ByteBuffer.allocate(Integer.BYTES).putInt(number).array());
-  }
-
-  private static MessageDigest digest(String algorithm) {
-    try {
-      return MessageDigest.getInstance(algorithm);
-    } catch (NoSuchAlgorithmException e) {
-      throw new IllegalStateException(algorithm + " is not available in this JDK", e);
-    }
   }
 }

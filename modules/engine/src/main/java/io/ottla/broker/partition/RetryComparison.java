@@ -12,10 +12,10 @@ import io.ottla.common.record.MalformedBatchException;
 import io.ottla.common.record.RecordBatches;
 import io.ottla.common.record.RecordCursor;
 import io.ottla.common.record.RecordMemory;
+import io.ottla.formats.security.Digests;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.security.MessageDigest;
-import java.security.NoSuchAlgorithmException;
 import java.util.Arrays;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -96,7 +96,7 @@ record RetryComparison(long offset, boolean sameRecords) {
 
   /** Omits the timestamps, which the leader can assign, and which kafkajs renews in a retry. */
   private static byte[] digest(RecordCursor records) {
-    MessageDigest digest = sha256();
+    MessageDigest digest = Digests.sha256();
     while (records.next()) {
       update(digest, records.key());
       update(digest, records.value());
@@ -119,13 +119,5 @@ record RetryComparison(long offset, boolean sameRecords) {
 
   private static void update(MessageDigest digest, int number) {
     digest.update(ByteBuffer.allocate(Integer.BYTES).putInt(0, number));
-  }
-
-  private static MessageDigest sha256() {
-    try {
-      return MessageDigest.getInstance("SHA-256");
-    } catch (NoSuchAlgorithmException e) {
-      throw new IllegalStateException("every Java runtime has SHA-256", e);
-    }
   }
 }

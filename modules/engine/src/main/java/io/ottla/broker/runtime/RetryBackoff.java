@@ -3,6 +3,7 @@ package io.ottla.broker.runtime;
 import io.ottla.common.error.ErrorCode;
 import io.ottla.common.error.Outcome;
 import io.ottla.common.metadata.MetadataImage;
+import io.ottla.formats.Backoff;
 import java.time.Duration;
 
 /**
@@ -11,14 +12,13 @@ import java.time.Duration;
  * thread-safe.
  */
 public final class RetryBackoff {
-  private static final long FIRST_MS = 5;
-  private static final long MAX_MS = 50;
+  private static final Backoff BACKOFF = new Backoff(5, 50);
   /** A stopped broker learns of no new leader, and each request that it still retries delays its exit. */
   private static final long STOPPED_RETRY_MS = 1_000;
 
   private final BrokerView view;
   private long index = -1;
-  private long waitMs = FIRST_MS;
+  private long waitMs = BACKOFF.firstMs();
   private long stoppedMs;
 
   public RetryBackoff(BrokerView view) {
@@ -42,7 +42,7 @@ public final class RetryBackoff {
     if (leftMs <= 0) {
       return false;
     }
-    waitMs = attemptImage.index() == index ? Math.min(MAX_MS, 2 * waitMs) : FIRST_MS;
+    waitMs = attemptImage.index() == index ? BACKOFF.nextMs(waitMs) : BACKOFF.firstMs();
     index = attemptImage.index();
     try {
       // Retry even if the metadata has not changed, because the leader may still respond differently.

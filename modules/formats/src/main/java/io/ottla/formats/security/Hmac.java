@@ -41,11 +41,7 @@ public final class Hmac {
   }
 
   public static String digest(byte[] body) {
-    try {
-      return TEXT.encodeToString(MessageDigest.getInstance("SHA-256").digest(body));
-    } catch (GeneralSecurityException e) {
-      throw new IllegalStateException(e);
-    }
+    return TEXT.encodeToString(Digests.sha256().digest(body));
   }
 
   /** Derives a session key from the secret and a random value from each side. */

@@ -10,6 +10,7 @@ import io.ottla.common.metadata.MetadataImage;
 import io.ottla.common.metadata.PartitionState;
 import io.ottla.common.record.TransactionMarker;
 import io.ottla.common.time.MonotonicClock;
+import io.ottla.formats.Backoff;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -41,8 +42,7 @@ public record MarkerWriter(BrokerView view, MarkerCalls local, Function<Endpoint
   private static final long ATTEMPT_MS = 5_000;
   private static final long CHECK_INTERVAL_MS = 100;
   private static final long WARN_AFTER_MS = 30_000;
-  private static final long FIRST_BACKOFF_MS = 5;
-  private static final long MAX_BACKOFF_MS = 50;
+  private static final Backoff BACKOFF = new Backoff(5, 50);
   /** The pause between the attempts for a participant that stays unavailable. */
   private static final long SLOW_RETRY_MS = 500;
   private static final Duration CATCH_UP_TIMEOUT = Duration.ofSeconds(1);
@@ -149,7 +149,7 @@ public record MarkerWriter(BrokerView view, MarkerCalls local, Function<Endpoint
             decision.marker().producerId(), partitions.size(), groupIds.size());
       }
       // New metadata resets the back-off, because a new leader may learn of its role slightly later than this broker.
-      backoffMs = attempted.index() == imageIndex ? Math.min(MAX_BACKOFF_MS, 2 * backoffMs) : FIRST_BACKOFF_MS;
+      backoffMs = attempted.index() == imageIndex ? BACKOFF.nextMs(backoffMs) : BACKOFF.firstMs();
       imageIndex = attempted.index();
       long pauseMs = view.image().index() == imageIndex ? backoffMs : 0;
       scheduler.schedule(elapsedMs > ATTEMPT_MS ? SLOW_RETRY_MS : pauseMs, () -> run(this::attempt));

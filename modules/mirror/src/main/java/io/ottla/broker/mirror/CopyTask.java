@@ -10,6 +10,7 @@ import io.ottla.common.metadata.MetadataImage;
 import io.ottla.common.metadata.mirror.MirrorTopic;
 import io.ottla.common.wire.admin.MirrorChecks;
 import io.ottla.common.wire.admin.MirrorRequest;
+import io.ottla.formats.Backoff;
 import java.util.List;
 import java.util.Objects;
 import java.util.OptionalLong;
@@ -20,8 +21,7 @@ import org.jspecify.annotations.Nullable;
  * its source leader, and otherwise to the {@link PartitionRouter}. Any thread may read its status.
  */
 final class CopyTask implements CopiedTopic {
-  private static final long MIN_BACKOFF_MS = 100;
-  private static final long MAX_BACKOFF_MS = 5_000;
+  private static final Backoff BACKOFF = new Backoff(100, 5_000);
   /** A retry closes the connection that the other partitions share. */
   private static final long OVERSIZED_BACKOFF_MS = 60_000;
   /** Fewer consecutive failures are normal during a leader change. */
@@ -124,7 +124,7 @@ final class CopyTask implements CopiedTopic {
   }
 
   void fail(RuntimeException cause) {
-    fail(cause, Math.min(MAX_BACKOFF_MS, MIN_BACKOFF_MS << Math.min(failures, Byte.SIZE)));
+    fail(cause, BACKOFF.pauseMs(failures));
   }
 
   private void fail(RuntimeException cause, long backoffMs) {

@@ -5,9 +5,9 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import io.ottla.broker.records.produce.ProducerRecord;
 import io.ottla.common.record.Header;
 import io.ottla.common.record.Record;
+import io.ottla.formats.security.Digests;
 import java.nio.ByteBuffer;
 import java.security.MessageDigest;
-import java.security.NoSuchAlgorithmException;
 import java.util.ArrayList;
 import java.util.Base64;
 import java.util.List;
@@ -89,19 +89,15 @@ record LetterSignature(UUID queueId, long serial, long timestamp, Content conten
 
   private byte[] digest(String topic, int partition, byte @Nullable [] key, byte @Nullable [] value,
       List<Header> headers) {
-    try {
-      MessageDigest digest = MessageDigest.getInstance("SHA-256");
-      update(digest, (fields() + " " + topic + " " + partition).getBytes(UTF_8));
-      update(digest, key);
-      update(digest, value);
-      for (Header header : headers) {
-        update(digest, header.key().getBytes(UTF_8));
-        update(digest, header.value());
-      }
-      return digest.digest();
-    } catch (NoSuchAlgorithmException e) {
-      throw new IllegalStateException("every Java runtime has SHA-256", e);
+    MessageDigest digest = Digests.sha256();
+    update(digest, (fields() + " " + topic + " " + partition).getBytes(UTF_8));
+    update(digest, key);
+    update(digest, value);
+    for (Header header : headers) {
+      update(digest, header.key().getBytes(UTF_8));
+      update(digest, header.value());
     }
+    return digest.digest();
   }
 
   /** Prefixes each part with its length, so that no byte can move to another part. */

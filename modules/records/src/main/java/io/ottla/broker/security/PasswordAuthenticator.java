@@ -4,6 +4,7 @@ import io.ottla.broker.admission.ThrottledException;
 import io.ottla.common.error.OttlaException;
 import io.ottla.common.security.User;
 import io.ottla.common.time.MonotonicClock;
+import io.ottla.formats.Backoff;
 import java.nio.ByteBuffer;
 import java.util.Collections;
 import java.util.LinkedHashMap;
@@ -149,8 +150,7 @@ final class PasswordAuthenticator implements AutoCloseable {
    */
   static final class FailedAttempts {
     private static final int FREE = 3;
-    private static final long FIRST_MS = 1_000;
-    private static final long LONGEST_MS = 60_000;
+    private static final Backoff BACKOFF = new Backoff(1_000, 60_000);
     /** Failures expire after this time, because authenticating with a cached password does not reset their count. */
     private static final long FORGET_AFTER_MS = 15 * 60_000;
     private static final int MAX_ENTRIES = 10_000;
@@ -179,7 +179,7 @@ final class PasswordAuthenticator implements AutoCloseable {
       Source source = new Source(user, host);
       Failures before = failures.remove(source);
       int count = before == null || nowMs - before.nextMs > FORGET_AFTER_MS ? 1 : before.count + 1;
-      long waitMs = count <= FREE ? 0 : Math.min(LONGEST_MS, FIRST_MS << Math.min(10, count - FREE - 1));
+      long waitMs = count <= FREE ? 0 : BACKOFF.pauseMs(count - FREE - 1);
       failures.put(source, new Failures(count, nowMs + waitMs));
     }
 

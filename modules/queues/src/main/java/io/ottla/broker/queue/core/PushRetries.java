@@ -67,7 +67,7 @@ public final class PushRetries {
     if (counts) {
       probeCountsAtMs = now.monotonicMs() + scheduled.millis();
     }
-    long delayMs = Math.max(retryAfterMs, Math.min(PushThrottle.MAX_BACKOFF_MS, probeCountsAtMs - now.monotonicMs()));
+    long delayMs = Math.max(retryAfterMs, Math.min(PushThrottle.BACKOFF.maxMs(), probeCountsAtMs - now.monotonicMs()));
     return counts ? new Settlement(Settlement.Action.RELEASE, delayMs, scheduled.reason()) : uncounted(delayMs);
   }
 

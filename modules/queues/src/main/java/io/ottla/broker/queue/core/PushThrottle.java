@@ -1,6 +1,7 @@
 package io.ottla.broker.queue.core;
 
 import io.ottla.broker.coordinator.core.Now;
+import io.ottla.formats.Backoff;
 import java.util.function.IntSupplier;
 import org.jspecify.annotations.Nullable;
 
@@ -16,7 +17,7 @@ import org.jspecify.annotations.Nullable;
  */
 public final class PushThrottle {
   static final long MIN_PAUSE_MS = 1_000;
-  static final long MAX_BACKOFF_MS = 30_000;
+  static final Backoff BACKOFF = new Backoff(MIN_PAUSE_MS, 30_000);
   /** The limit for a pause that the receiver requests. It also limits how long one record can hold up the others. */
   static final long MAX_PAUSE_MS = 300_000;
   /** A failed record stays delayed for this time after a pause, so that the next probe prefers another record. */
@@ -135,7 +136,7 @@ public final class PushThrottle {
 
   private void pause(long retryAfterMs, Now now) {
     pauseMs = retryAfterMs > 0 ? Math.clamp(retryAfterMs, MIN_PAUSE_MS, MAX_PAUSE_MS) : backoffMs;
-    backoffMs = Math.min(2 * backoffMs, MAX_BACKOFF_MS);
+    backoffMs = BACKOFF.nextMs(backoffMs);
     pausedUntilMs = now.monotonicMs() + pauseMs;
     open = true;
     window = 1;

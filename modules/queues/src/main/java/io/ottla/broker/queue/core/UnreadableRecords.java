@@ -1,6 +1,7 @@
 package io.ottla.broker.queue.core;
 
 import io.ottla.broker.coordinator.core.Now;
+import io.ottla.formats.Backoff;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -20,8 +21,7 @@ import org.jspecify.annotations.Nullable;
  * stored, so a new coordinator finds them again. Not thread-safe.
  */
 public final class UnreadableRecords {
-  private static final long MIN_BACKOFF_MS = 1_000;
-  private static final long MAX_BACKOFF_MS = 10_000;
+  private static final Backoff BACKOFF = new Backoff(1_000, 10_000);
   /** Limits the threads and the memory of one queue's probes. */
   private static final int MAX_SEQUENCES = 16;
 
@@ -33,7 +33,7 @@ public final class UnreadableRecords {
   private static final class Failure {
     long offset;
     String reason = "";
-    long backoffMs = MIN_BACKOFF_MS;
+    long backoffMs = BACKOFF.firstMs();
     long dueMs = Long.MAX_VALUE;
     long endedMs = Long.MIN_VALUE;
     /** Whether records were suspended without a read of their own, and no sequence has started since. */
@@ -76,7 +76,7 @@ public final class UnreadableRecords {
     if (failure != null && !entry.isBlocked() && failure.resumed.comeAfter(entry.offset, partition.entries())) {
       partition.entries().suspend(entry);
       failure.unprobed = true;
-      failure.dueMs = Math.min(failure.dueMs, failure.endedMs + MIN_BACKOFF_MS);
+      failure.dueMs = Math.min(failure.dueMs, failure.endedMs + BACKOFF.firstMs());
     }
   }
 
@@ -87,7 +87,7 @@ public final class UnreadableRecords {
     entries.forEach(queue.partition(number).entries()::suspend);
     failure.unprobed |= entries.size() > 1;
     failure.dueMs = Math.min(failure.dueMs,
-        failure.unprobed ? failure.endedMs + MIN_BACKOFF_MS : now.monotonicMs() + failure.backoffMs);
+        failure.unprobed ? failure.endedMs + BACKOFF.firstMs() : now.monotonicMs() + failure.backoffMs);
   }
 
   /**
@@ -156,8 +156,8 @@ public final class UnreadableRecords {
     failure.probesUnprobed = false;
     failure.cursor = sequence.cursor();
     failure.endedMs = now.monotonicMs();
-    failure.backoffMs = Math.min(MAX_BACKOFF_MS, 2 * failure.backoffMs);
-    failure.dueMs = now.monotonicMs() + (failure.unprobed ? MIN_BACKOFF_MS : failure.backoffMs);
+    failure.backoffMs = BACKOFF.nextMs(failure.backoffMs);
+    failure.dueMs = now.monotonicMs() + (failure.unprobed ? BACKOFF.firstMs() : failure.backoffMs);
     queue.markDeliverable();
   }
 

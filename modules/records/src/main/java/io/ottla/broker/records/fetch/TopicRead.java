@@ -15,6 +15,7 @@ import io.ottla.common.id.TopicIdPartition;
 import io.ottla.common.memory.HeldMemory;
 import io.ottla.common.metadata.MetadataImage;
 import io.ottla.common.record.Record;
+import io.ottla.formats.Backoff;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.Comparator;
@@ -44,8 +45,7 @@ public final class TopicRead {
   private static final long SINGLE_READ_WAIT_MS = 2_000;
   /** How long a read with a shorter timeout skips offsets without records before it returns the position reached. */
   public static final long MAX_SKIP_MS = 5_000;
-  private static final long FIRST_RETRY_MS = 10;
-  private static final long MAX_RETRY_MS = 1_000;
+  private static final Backoff BACKOFF = new Backoff(10, 1_000);
 
   private final TopicReadCommand command;
   private final UUID topicId;
@@ -165,7 +165,7 @@ public final class TopicRead {
         }
         return result(null);
       }
-      awaitRecords(command.check().untilNextMs(leftMs), Math.min(MAX_RETRY_MS, FIRST_RETRY_MS << Math.min(tries, 10)));
+      awaitRecords(command.check().untilNextMs(leftMs), BACKOFF.pauseMs(tries));
       command.check().run();
     }
   }

@@ -8,6 +8,7 @@ import io.ottla.broker.runtime.RetryBackoff;
 import io.ottla.common.error.ErrorCode;
 import io.ottla.common.error.Outcome;
 import io.ottla.common.id.TopicIdPartition;
+import io.ottla.formats.Backoff;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -15,8 +16,7 @@ import org.jspecify.annotations.Nullable;
  * is retried with exponential back-off after rejections and after unknown outcomes. Only the request's thread uses it.
  */
 public final class GuardedCall {
-  private static final long FIRST_BACKOFF_MS = 5;
-  private static final long MAX_BACKOFF_MS = 50;
+  private static final Backoff BACKOFF = new Backoff(5, 50);
 
   private final TopicIdPartition partition;
   private final int bytes;
@@ -26,7 +26,7 @@ public final class GuardedCall {
   private final Listener listener;
   private @Nullable AppendAttempt<GuardedOutcome> attempt;
   private AppendOutcome.@Nullable Failed unknown;
-  private long backoffMs = FIRST_BACKOFF_MS;
+  private long backoffMs = BACKOFF.firstMs();
   private long retryAtMs = Long.MIN_VALUE;
 
   /** Receives the final outcome on the request's thread. */
@@ -105,7 +105,7 @@ public final class GuardedCall {
       if (nowMs < deadlineMs && isRetriable(code)) {
         attempt = null;
         retryAtMs = Math.min(deadlineMs, nowMs + backoffMs);
-        backoffMs = Math.min(MAX_BACKOFF_MS, 2 * backoffMs);
+        backoffMs = BACKOFF.nextMs(backoffMs);
         return false;
       }
     }

@@ -2,10 +2,9 @@ package io.ottla.broker.records.produce;
 
 import io.ottla.common.record.WriteGuard;
 import io.ottla.common.security.Caller;
+import io.ottla.formats.security.Digests;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
-import java.security.MessageDigest;
-import java.security.NoSuchAlgorithmException;
 import java.util.List;
 import java.util.UUID;
 
@@ -29,13 +28,8 @@ public record RequestMarker(ProduceGuard guard, UUID digest, int user, long time
 
   private static UUID digest(String kind, String principal, String name) {
     String text = kind + ":" + principal.length() + ":" + principal + name;
-    try {
-      ByteBuffer hash =
-          ByteBuffer.wrap(MessageDigest.getInstance("SHA-256").digest(text.getBytes(StandardCharsets.UTF_8)));
-      return new UUID(hash.getLong(), hash.getLong());
-    } catch (NoSuchAlgorithmException e) {
-      throw new IllegalStateException("every Java runtime has SHA-256", e);
-    }
+    ByteBuffer hash = ByteBuffer.wrap(Digests.sha256().digest(text.getBytes(StandardCharsets.UTF_8)));
+    return new UUID(hash.getLong(), hash.getLong());
   }
 
   /** Returns the partition of the records that have neither a key nor a partition. */

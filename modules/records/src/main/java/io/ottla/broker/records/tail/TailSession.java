@@ -8,6 +8,7 @@ import io.ottla.common.memory.HeldMemory;
 import io.ottla.common.metadata.MetadataImage;
 import io.ottla.common.metadata.TopicImage;
 import io.ottla.common.process.NodeThreads;
+import io.ottla.formats.Backoff;
 import java.io.UncheckedIOException;
 import java.net.SocketTimeoutException;
 import java.util.List;
@@ -26,8 +27,7 @@ public final class TailSession {
   /** The heap of an idle tail's thread and objects. The listener accounts for the socket. */
   private static final int IDLE_BYTES = 8 * 1024;
   private static final int BYTES_PER_PARTITION = 256;
-  private static final long FIRST_RETRY_MS = 20;
-  private static final long MAX_RETRY_MS = 1_000;
+  private static final Backoff BACKOFF = new Backoff(20, 1_000);
   /** How long a tail retries an error that is not retriable, because a failover or newer metadata may resolve it. */
   private static final long PERSISTENT_ERROR_MS = 30_000;
 
@@ -288,7 +288,7 @@ public final class TailSession {
   /** Returns the next delay of an exponential back-off, which {@link #succeeded} resets. */
   public long nextRetryMs() {
     retries = Math.min(retries + 1, Integer.SIZE);
-    return Math.min(MAX_RETRY_MS, FIRST_RETRY_MS << (retries - 1));
+    return BACKOFF.pauseMs(retries - 1);
   }
 
   /** Waits before the retry of a failed operation, or throws the failure if it is persistent. */

@@ -3,13 +3,13 @@ package io.ottla.broker.remote.s3;
 import io.ottla.broker.remote.bucket.Bucket;
 import io.ottla.broker.remote.bucket.BucketException;
 import io.ottla.broker.remote.bucket.BucketException.Reason;
+import io.ottla.formats.security.Digests;
 import java.io.ByteArrayInputStream;
 import java.io.EOFException;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.InterruptedIOException;
 import java.security.MessageDigest;
-import java.security.NoSuchAlgorithmException;
 import java.util.ArrayList;
 import java.util.Base64;
 import java.util.List;
@@ -131,12 +131,8 @@ final class Upload {
   }
 
   private String md5(int size) {
-    try {
-      MessageDigest digest = MessageDigest.getInstance("MD5");
-      digest.update(buffer, 0, size);
-      return Base64.getEncoder().encodeToString(digest.digest());
-    } catch (NoSuchAlgorithmException e) {
-      throw new IllegalStateException(e);
-    }
+    MessageDigest digest = Digests.of("MD5");
+    digest.update(buffer, 0, size);
+    return Base64.getEncoder().encodeToString(digest.digest());
   }
 }
