@@ -66,6 +66,7 @@ class BackupCommandsTest {
   /** No topics, no groups, but users. */
   @BeforeEach
   void cluster() {
+    SERVER.answerEmptyLists();
     for (String nothing : new String[] {"/broker-configs", "/consumer-groups", "/topics", "/acls", "/quotas"}) {
       SERVER.answer(StubbedServer.CLUSTER + nothing, "{\"data\":[]}");
     }
@@ -92,7 +93,7 @@ class BackupCommandsTest {
   void onlyTheOwnerCanReadABackup() throws IOException {
     Path file = Path.of(backup()).resolve("cluster.json");
     assertThat(PosixFilePermissions.toString(Files.getPosixFilePermissions(file))).isEqualTo("rw-------");
-    assertThat(Files.readString(file)).contains("pbkdf2-sha256$1$a$x").contains("\"format\" : 1");
+    assertThat(Files.readString(file)).contains("pbkdf2-sha256$1$a$x").contains("\"format\" : 2");
   }
 
   @Test
@@ -108,7 +109,7 @@ class BackupCommandsTest {
     assertThat(others.exitCode()).isEqualTo(ExitCode.PARTLY_DONE);
     assertThat(others.err()).contains("the controllers belong to cluster c2, but the brokers belong to cluster c1");
     SERVER.stubFor(get(urlPathEqualTo(CREDENTIALS)).willReturn(notFound()));
-    assertThat(run("backup", home.resolve("old").toString()).err()).contains("of an older version");
+    assertThat(run("backup", home.resolve("old").toString()).err()).contains("that is still starting");
     assertThat(run("backup", home.resolve("three").toString(), "--without-users").exitCode()).isEqualTo(ExitCode.OK);
 
     SERVER.answer(StubbedServer.CLUSTER + "/users", "{\"data\":[]}");
@@ -186,7 +187,7 @@ class BackupCommandsTest {
   }
 
   @Test
-  void scramCredentialsAreRestoredAtLevelThreeButNotForANamesake() {
+  void scramCredentialsAreRestoredButNotForANamesake() {
     String saved = withScram(security(user("alice", ""), "", ACL, ""), "alice", "old");
     controllersTell("c1", saved);
     String place = home.resolve("backup").toString();
@@ -194,15 +195,11 @@ class BackupCommandsTest {
     SERVER.stubFor(post(urlPathEqualTo(CREDENTIALS)).willReturn(okJson("{}")));
 
     controllersTell("c1", security("", "", "", ""));
-    assertThat(run("restore", place).err()).contains("no topic was restored", "ottla features upgrade");
-    SERVER.verify(0, postRequestedFor(urlPathEqualTo(CREDENTIALS)));
-
-    controllersTell("c1", security("", "", "", "") + ",\"level\":3");
     assertThat(run("restore", place, "--only-users").lines())
         .contains("these SCRAM credentials are valid again: SCRAM_SHA_256 of alice");
     SERVER.verify(1, postRequestedFor(urlPathEqualTo(CREDENTIALS)).withRequestBody(equalToJson(saved)));
 
-    controllersTell("c1", withScram(security(user("alice", ""), "", "", ""), "alice", "new") + ",\"level\":3");
+    controllersTell("c1", withScram(security(user("alice", ""), "", "", ""), "alice", "new"));
     assertThat(run("restore", place, "--only-users").err()).contains("user alice already exists");
     SERVER.verify(1, postRequestedFor(urlPathEqualTo(CREDENTIALS))
         .withRequestBody(equalToJson(security("", "", ACL.replace("\"*\"", "\"0.0.0.0\""), ""))));
@@ -217,13 +214,11 @@ class BackupCommandsTest {
     new GZIPOutputStream(Files.newOutputStream(Path.of(place, "topics", "t.ndjson.gz"))).close();
     controllersTell("c1", security("", "", "", ""));
     SERVER.stubFor(post(urlPathEqualTo(CREDENTIALS)).willReturn(
-        jsonResponse("{\"code\":\"UNSUPPORTED_LEVEL\",\"message\":\"To raise the level, run: ottla features "
-            + "upgrade.\"}", 400)));
+        jsonResponse("{\"code\":\"INVALID_REQUEST\",\"message\":\"An ACL is invalid.\"}", 400)));
     Outcome refused = run("restore", place);
     assertThat(refused.exitCode()).isEqualTo(ExitCode.FAILED);
     assertThat(refused.err())
-        .contains("no topic was restored, because users and ACLs cannot be restored: To raise the level, run: ottla "
-            + "features upgrade");
+        .contains("no topic was restored, because users and ACLs cannot be restored: An ACL is invalid.");
     SERVER.verify(0, postRequestedFor(urlPathEqualTo(StubbedServer.CLUSTER + "/topics")));
 
     SERVER.stubFor(post(urlPathEqualTo(CREDENTIALS)).willReturn(okJson("{}")));

@@ -73,6 +73,7 @@ class BackupQueuesTest {
   class Backup {
     @BeforeEach
     void cluster() {
+      SERVER.answerEmptyLists();
       for (String nothing : List.of("/broker-configs", "/consumer-groups", "/topics/t/configs")) {
         SERVER.answer(C + nothing, "{\"data\":[]}");
       }
@@ -83,6 +84,7 @@ class BackupQueuesTest {
       SERVER.answer("/subscriptions",
           "{\"subscriptions\":[{\"name\":\"s\",\"state\":\"disabled\"," + SUBSCRIPTION + "}]}");
       SERVER.answer("/subscriptions/s/positions", "{\"positions\":[9]}");
+      SERVER.stubFor(get(urlPathMatching("/.*/checkpoint")).willReturn(okJson("{}")));
     }
 
     private Outcome backup(int exitCode) {
@@ -104,10 +106,9 @@ class BackupQueuesTest {
     }
 
     @Test
-    void onlySettingsThatAnOlderVersionWouldOmitChangeTheFormat() throws IOException {
+    void settingsThatAreNotInUseAreOmitted() throws IOException {
       SERVER.answer("/queues", "{\"queues\":[{\"name\":\"q\",\"ordering\":\"none\",\"filter\":null," + QUEUE + "}]}");
       backup(ExitCode.OK);
-      assertThat(stored("format").asInt()).isEqualTo(1);
       assertThat(stored("queues").toString()).doesNotContain("ordering", "filter");
     }
 
@@ -118,7 +119,6 @@ class BackupQueuesTest {
       SERVER.answer("/subscriptions", "{\"subscriptions\":[{\"name\":\"s\",\"rate_limit_per_second\":5,"
           + "\"header_names\":[\"A\"]," + SUBSCRIPTION + "}]}");
       backup(ExitCode.OK);
-      assertThat(stored("format").asInt()).isEqualTo(2);
       assertThat(stored("queues").toString()).contains(settings, "\"state\":\"paused\"");
       assertThat(stored("subscriptions").toString()).contains("\"rate_limit_per_second\":5,\"header_names\":[\"A\"]");
       assertThat(SERVER.getAllServeEvents()).anyMatch(event -> event.getRequest().getUrl().endsWith("ions?topic=t"));
@@ -130,7 +130,6 @@ class BackupQueuesTest {
       SERVER.answer(C + "/group-configs", "{\"data\":" + groups + "}");
       backup(ExitCode.OK);
       assertThat(stored("group_configs").toString()).isEqualTo(groups);
-      assertThat(stored("format").asInt()).isEqualTo(2);
     }
 
     private void offsetsInState(String state, long end, long highWatermark, String nextState) {
@@ -162,9 +161,10 @@ class BackupQueuesTest {
     void positionsAreReadBeforeTheRecords() throws IOException {
       assertThat(backup(ExitCode.OK).lines()).containsExactly("backed up 1 topics and 0 groups",
           "the backup contains 1 queues and 1 subscriptions");
-      assertThat(stored("queues").toString()).isEqualTo("[{\"name\":\"q\"," + QUEUE + ",\"positions\":[8]}]");
-      assertThat(stored("subscriptions").get(0)).isEqualTo(
-          Json.mapper().readTree("{\"name\":\"s\",\"state\":\"disabled\",\"positions\":[9]," + SUBSCRIPTION + "}"));
+      assertThat(stored("queues").toString())
+          .isEqualTo("[{\"name\":\"q\"," + QUEUE + ",\"positions\":[8],\"checkpoint\":{}}]");
+      assertThat(stored("subscriptions").get(0)).isEqualTo(Json.mapper().readTree(
+          "{\"name\":\"s\",\"state\":\"disabled\",\"positions\":[9],\"checkpoint\":{}," + SUBSCRIPTION + "}"));
       assertThat(requests().stream().takeWhile(request -> !request.startsWith("GET /topics/t")))
           .contains("GET /queues/q/positions", "GET /subscriptions/s/positions");
     }
@@ -183,7 +183,7 @@ class BackupQueuesTest {
       assertThat(stored("queues").at("/0/checkpoint/next_offsets/0").asLong()).isEqualTo(30);
       assertThat(requests().stream().dropWhile(request -> !request.startsWith("GET /topics/t")))
           .noneMatch(request -> request.endsWith("/checkpoint"));
-      assertThat(outcome.err()).doesNotContain("queue q").contains("unsettled offsets of subscription s");
+      assertThat(outcome.err()).doesNotContain("queue q");
     }
 
     @Test
@@ -192,14 +192,6 @@ class BackupQueuesTest {
       SERVER.stubFor(get("/queues/q/checkpoint?page=0.0.9").willReturn(error(409, 40903)));
       assertThat(backup(ExitCode.PARTLY_DONE).err()).contains("unsettled offsets of queue q");
       assertThat(stored("queues").toString()).isEqualTo("[{\"name\":\"q\"," + QUEUE + ",\"positions\":[8]}]");
-    }
-
-    @Test
-    void anOlderClusterIsBackedUpAsBefore() {
-      SERVER.stubFor(get(urlPathMatching("/queues|/subscriptions")).willReturn(error(404, 404)));
-      Outcome outcome = backup(ExitCode.OK);
-      assertThat(outcome.lines()).containsExactly("backed up 1 topics and 0 groups");
-      assertThat(outcome.err()).doesNotContain("queue", "subscription");
     }
 
     @Test
@@ -560,15 +552,6 @@ class BackupQueuesTest {
     }
 
     @Test
-    void aClusterWithoutCheckpointsGetsThePositions() throws IOException {
-      addCheckpoint();
-      SERVER.stubFor(put("/queues/q").withRequestBody(containing("restore")).willReturn(error(422, 422)));
-      assertThat(restore(ExitCode.OK, "--only-queues").err()).contains("queue q delivers all 3 records",
-          "does not deliver its 1 redriven copies", "queue q cannot redrive its restored dead letters");
-      verifySeek("/queues/q", "[0,0]");
-    }
-
-    @Test
     void aQueueOfAnInterruptedRestoreIsCreatedAgain() throws IOException {
       addCheckpoint();
       SERVER.answer("/queues/q", "{\"topic\":\"t\",\"restoring\":true}");
@@ -674,14 +657,6 @@ class BackupQueuesTest {
     void onlyTheQueuesOfSelectedTopicsAreRestored() {
       assertThat(restore(ExitCode.OK, "--topic", "dead").lines()).containsExactly("restored 1 topics");
       restore(ExitCode.USAGE, "--only-queues", "--only-users");
-    }
-
-    @Test
-    void anOlderClusterGetsTheTopics() {
-      SERVER.stubFor(get(urlPathMatching("/(queues|subscriptions)/.*")).willReturn(error(404, 404)));
-      Outcome outcome = restore(ExitCode.PARTLY_DONE);
-      assertThat(outcome.lines()).contains("restored 2 topics");
-      assertThat(outcome.err()).contains("does not support queues", "does not support subscriptions");
     }
 
     @Test

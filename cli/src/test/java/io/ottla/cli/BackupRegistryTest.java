@@ -64,10 +64,10 @@ class BackupRegistryTest {
     source.normalizing.add("t-value");
     source.nextId = 12;
     source.modes.putAll(Map.of("", "READONLY", "money", "READONLY"));
+    SERVER.answerEmptyLists();
     serve(source);
     SERVER.answer(C + "/broker-configs", "{\"data\":[]}");
     SERVER.answer(C + "/consumer-groups", "{\"data\":[]}");
-    SERVER.answer(C + "/features", "{\"data\":[{\"level\":4}]}");
     SERVER.answer(C + "/topics", "{\"data\":[{\"topic_name\":\"t\",\"partitions_count\":1,\"replication_factor\":1}]}");
     SERVER.answer(C + "/topics/t/configs",
         "{\"data\":[{\"name\":\"value.schema.validation\",\"value\":\"full\",\"source\":\"DYNAMIC_TOPIC_CONFIG\"}]}");
@@ -146,9 +146,9 @@ class BackupRegistryTest {
     SERVER.verify(before ? 2 : 1, setsLimit);
   }
 
-  /** An empty value stands for a cluster below metadata level 5. The source's highest id is 11. */
+  /** A source without a value stands for an older backup. The source's highest id is 11. */
   @ParameterizedTest
-  @CsvSource({",0,false,11,false", "7,0,false,7,false", "0,0,false,,false", ",,false,,false", ",11,true,,false",
+  @CsvSource({",0,false,11,false", "7,0,false,7,false", "0,0,false,,false", ",11,true,,false",
       ",0,true,,true"})
   void aProtobufSubjectKeepsItsDefaultMessage(String inSource, String inTarget, boolean targetHasVersions,
       String expected, boolean warns) {
@@ -207,17 +207,14 @@ class BackupRegistryTest {
   }
 
   @Test
-  void nothingIsRestoredIfAnIdBelongsToAnotherSchemaOrTheLevelIsTooLow() {
+  void nothingIsRestoredIfAnIdBelongsToAnotherSchema() {
     run("backup");
     target.add("mine", 1, 9, "x");
     Outcome conflict = restore("--topic", "t");
     assertThat(conflict.exitCode()).isEqualTo(ExitCode.CONFLICT);
     assertThat(conflict.err()).contains("nothing was restored: id 9 of shop.Order", "--without-schemas");
-    SERVER.answer(C + "/features", "{\"data\":[{\"level\":3}]}");
-    assertThat(run("restore", "--without-schemas").err()).contains("requires metadata level 4");
     SERVER.verify(0, postRequestedFor(urlPathEqualTo(C + "/topics")));
 
-    SERVER.answer(C + "/features", "{\"data\":[{\"level\":4}]}");
     assertThat(run("restore", "--without-schemas").lines()).containsExactly("restored 1 topics");
     assertThat(target.writes).isEmpty();
   }

@@ -86,12 +86,4 @@ class BalanceCommandTest {
     SERVER.stubFor(get(urlPathEqualTo(BALANCE)).willReturn(plan(mode, false, moves, obstacle)));
     assertThat(run("--wait").exitCode()).isEqualTo(exitCode);
   }
-
-  @Test
-  void anOlderBrokerIsReportedAsSuch() {
-    SERVER.stubFor(get(urlPathEqualTo(BALANCE)).willReturn(jsonResponse("{\"error_code\":404}", 404)));
-    Outcome outcome = run();
-    assertThat(outcome.exitCode()).isEqualTo(ExitCode.CONFLICT);
-    assertThat(outcome.err()).contains("upgrade the cluster");
-  }
 }

@@ -54,7 +54,7 @@ class BenchCommandTest {
   private final HttpServer server;
   private final Map<String, AtomicInteger> topics = new ConcurrentHashMap<>();
   private final List<String> keys = Collections.synchronizedList(new ArrayList<>());
-  private volatile int metadataLevel = 3;
+  private volatile int metadataLevel = 5;
 
   BenchCommandTest() throws IOException {
     server = HttpServer.create(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), 0);
@@ -84,6 +84,8 @@ class BenchCommandTest {
   }
 
   private String answer(String method, String path, String query, String body) throws IOException {
+    if (path.equals("/ottla/v1/overview"))
+      return "{\"metadata_level\":" + metadataLevel + "}";
     if (path.equals("/v3/clusters"))
       return "{\"data\":[{\"cluster_id\":\"c1\"}]}";
     if (path.equals("/v3/clusters/c1/broker-configs/durability"))
@@ -145,9 +147,9 @@ class BenchCommandTest {
 
   @Test
   void idempotentRequestsAreNotMeasuredOnAClusterThatWouldIgnoreTheKeys() {
-    metadataLevel = 2;
+    metadataLevel = 4;
     Outcome outcome = bench("--idempotent");
-    assertThat(outcome.exitCode()).isEqualTo(ExitCode.FAILED);
+    assertThat(outcome.exitCode()).isEqualTo(ExitCode.CONFLICT);
     assertThat(outcome.err()).contains("ottla features upgrade");
     assertThat(topics).isEmpty();
   }

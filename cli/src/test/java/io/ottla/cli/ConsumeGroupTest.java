@@ -24,8 +24,6 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.ValueSource;
 
 /** {@code ottla consume --group}: the group is where the output is, whatever happens. */
 class ConsumeGroupTest {
@@ -161,16 +159,9 @@ class ConsumeGroupTest {
     assertThat(committed()).isEqualTo(COUNT);
   }
 
-  @ParameterizedTest
-  @ValueSource(booleans = {true, false})
-  void aConsumerThatIsGoneOrMissedAnAnswerIsMadeAnew(boolean gone) {
-    Outcome outcome = consume(after(at -> {
-      if (gone) {
-        at.group().expire();
-      } else {
-        at.group().loseAnswers(1);
-      }
-    }), "--from-beginning");
+  @Test
+  void aConsumerThatIsGoneIsCreatedAgain() {
+    Outcome outcome = consume(after(at -> at.group().expire()), "--from-beginning");
     assertThat(outcome.exitCode()).as(outcome.err()).isEqualTo(ExitCode.OK);
     assertThat(numbers(outcome).stream().distinct().toList()).isEqualTo(numbers(0, COUNT));
     assertThat(broker.group().created()).hasSize(2);
@@ -190,17 +181,21 @@ class ConsumeGroupTest {
     assertThat(two.err()).contains("--group");
   }
 
-  @ParameterizedTest
-  @ValueSource(booleans = {true, false})
-  void aLostResponseIsRepeatedWithoutRejoiningUnlessAnOlderBrokerServesTheRetry(boolean upgraded) {
-    broker.group().checkReceipts(true);
-    Outcome outcome = consume(after(at -> {
-      at.group().checkReceipts(upgraded);
-      at.group().loseAnswers(1);
-    }), "--from-beginning");
+  @Test
+  void aConsumerThatLosesItsFirstResponseIsCreatedAgain() {
+    broker.group().loseAnswers(1);
+    Outcome outcome = consume("--from-beginning");
     assertThat(outcome.exitCode()).as(outcome.err()).isEqualTo(ExitCode.OK);
     assertThat(numbers(outcome)).isEqualTo(numbers(0, COUNT));
-    assertThat(broker.group().created()).hasSize(upgraded ? 1 : 2);
+    assertThat(broker.group().created()).hasSize(2);
+  }
+
+  @Test
+  void aLostResponseIsRepeatedWithoutRejoining() {
+    Outcome outcome = consume(after(at -> at.group().loseAnswers(1)), "--from-beginning");
+    assertThat(outcome.exitCode()).as(outcome.err()).isEqualTo(ExitCode.OK);
+    assertThat(numbers(outcome)).isEqualTo(numbers(0, COUNT));
+    assertThat(broker.group().created()).hasSize(1);
   }
 
   @Test

@@ -144,6 +144,7 @@ final class FakeBroker implements AutoCloseable {
       answer = describe();
     }
     exchange.getResponseHeaders().add("Topic-Id", topicId);
+    exchange.getResponseHeaders().add("Metadata-Level", "5");
     answer(exchange, status, answer);
   }
 

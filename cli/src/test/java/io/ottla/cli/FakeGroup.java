@@ -27,7 +27,6 @@ final class FakeGroup {
   private int polls;
   private volatile int markers;
   private Map<Integer, Long> beforeLastPoll = Map.of();
-  private boolean checksReceipts;
   private boolean continuesWithOldest;
 
   FakeGroup(FakeBroker broker) {
@@ -56,11 +55,6 @@ final class FakeGroup {
   /** The next polls count as answered, but their answers are lost. */
   synchronized void loseAnswers(int count) {
     answersToLose = count;
-  }
-
-  /** Whether the brokers evaluate {@code last_poll_id}, which those of an earlier release do not. */
-  synchronized void checkReceipts(boolean checks) {
-    checksReceipts = checks;
   }
 
   /** Ends each partition with this many offsets that have no records. */
@@ -106,15 +100,13 @@ final class FakeGroup {
       }
       case "DELETE ..." -> member = null;
       case "GET .../records" -> {
-        if (checksReceipts && !exchange.getRequestURI().getQuery().endsWith("last_poll_id=" + polls)) {
+        if (!exchange.getRequestURI().getQuery().endsWith("last_poll_id=" + polls)) {
           positions.clear();
           positions.putAll(beforeLastPoll);
         }
         beforeLastPoll = Map.copyOf(positions);
         polls++;
-        if (checksReceipts) {
-          exchange.getResponseHeaders().set("Poll-Id", Integer.toString(polls));
-        }
+        exchange.getResponseHeaders().set("Poll-Id", Integer.toString(polls));
         records(answer.putArray("records"), exchange);
         return answersToLose-- > 0 ? -1 : 200;
       }

@@ -117,7 +117,8 @@ final class FakeRegistry implements AutoCloseable {
   private Object read(List<String> path, String subject, String query) {
     List<ObjectNode> found = of(subject, query.contains("deleted=true")).toList();
     return switch (path.getFirst()) {
-      case "v3" -> Map.of("data", List.of(Map.of("cluster_id", "c1", "level", 4)));
+      case "ottla" -> Map.of("metadata_level", 5);
+      case "v3" -> Map.of("data", List.of(Map.of("cluster_id", "c1")));
       case "config" -> normalizing.contains(subject)
           ? Map.of("compatibilityLevel", levels.getOrDefault(subject, levels.get("")), "normalize", true)
           : levels.containsKey(subject) ? Map.of("compatibilityLevel", levels.get(subject)) : 40_408;

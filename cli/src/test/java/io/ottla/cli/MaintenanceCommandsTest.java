@@ -447,17 +447,6 @@ class MaintenanceCommandsTest {
     assertThat(run("brokers", "restart-check", "9").exitCode()).isEqualTo(ExitCode.NOT_FOUND);
   }
 
-  @Test
-  void aServerThatDoesNotKnowTheQuestionSaysNothingAboutItsBrokers() {
-    answers(get(urlPathEqualTo(BROKERS + "/3/status")), okJson("{}"));
-    assertThat(run("brokers", "restart-check", "3").exitCode()).isEqualTo(ExitCode.NOT_FOUND);
-    answers(get(urlPathEqualTo("/raft/v1/status")),
-        okJson(leader("1,2,3", follower(2, true, 0, 9), follower(3, true, 0, 9))));
-    Outcome combined = SERVER.run(new Cli(home).environment(Map.of("OTTLA_CONTROLLERS", SERVER.baseUrl())), "brokers",
-        "restart-check", "3");
-    assertThat(combined.exitCode()).isEqualTo(ExitCode.NOT_FOUND);
-  }
-
   @ParameterizedTest
   @CsvSource({"2, 1 2 3, 0, 9, 0", "3, 1 2 3, 0, 9, 0", "1, 1 2 3, 0, 9, 0", "2, 1 2 3, 0, 60000, 1",
       "1, 1 2 3, 5000, 9, 1", "3, 1 2 3, 5000, 9, 0", "1, 1 2 3, 0, -1, 1", "1, 1 2, 0, 9, 0", "1, 1, 0, 9, 0",

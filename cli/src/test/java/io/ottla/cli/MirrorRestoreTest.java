@@ -101,7 +101,9 @@ class MirrorRestoreTest {
 
   @Test
   void aBackupWithoutRecordsReadsNoPartitionAndNeedsAMirror() {
-    for (String nothing : List.of("/broker-configs", "/consumer-groups", "/topics/t/configs", "/topics/dead/configs")) {
+    SERVER.answerEmptyLists();
+    for (String nothing : List.of("/broker-configs", "/consumer-groups", "/topics/t/configs", "/topics/dead/configs",
+        "/users", "/acls", "/quotas")) {
       answer(C + nothing, "{'data':[]}");
     }
     Path backup = home.resolve("b");

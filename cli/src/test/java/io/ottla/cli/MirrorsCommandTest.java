@@ -122,13 +122,6 @@ class MirrorsCommandTest {
   }
 
   @Test
-  void aBrokerWithoutTheRoutesIsNotMistakenForAMissingMirror() {
-    assertThat(run(ExitCode.CONFLICT, "list").err()).contains("does not support mirrors");
-    assertThat(run(ExitCode.CONFLICT, "create m --source old").err()).contains("does not support mirrors");
-    assertThat(changes()).isEmpty();
-  }
-
-  @Test
   void alterReplacesOnlyTheGivenSettings() {
     answer(M, ok(mirror(topic("a", "mirroring", "0"))));
     SERVER.stubFor(put(M).willReturn(ok(mirror())));

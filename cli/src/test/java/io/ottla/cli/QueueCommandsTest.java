@@ -1,5 +1,6 @@
 package io.ottla.cli;
 
+import static com.github.tomakehurst.wiremock.client.WireMock.delete;
 import static com.github.tomakehurst.wiremock.client.WireMock.get;
 import static com.github.tomakehurst.wiremock.client.WireMock.jsonResponse;
 import static com.github.tomakehurst.wiremock.client.WireMock.matchingJsonPath;
@@ -38,7 +39,7 @@ class QueueCommandsTest {
   private Path home;
 
   @BeforeEach
-  void supportQueues() {
+  void stubQueues() {
     SERVER.answer("/queues", "{\"queues\":[" + QUEUE + ",{\"name\":\"r\",\"topic\":\"t\",\"counts\":null}]}");
     SERVER.answer("/subscriptions", "{\"subscriptions\":[]}");
     SERVER.answer("/queues/q", QUEUE);
@@ -137,18 +138,6 @@ class QueueCommandsTest {
   }
 
   @Test
-  void anOlderBrokerIsNotSentTheDefaultsOfSettingsThatItLacks() {
-    SERVER.answer("/subscriptions/s", "{\"topic\":\"t\"}");
-    SERVER.stubFor(put("/subscriptions/s").willReturn(okJson("{}")));
-    SERVER.stubFor(put("/queues/new").willReturn(jsonResponse(QUEUE, 201)));
-    run("subscriptions alter s --ordering none --no-filter --no-rate-limit --no-headers");
-    run("subscriptions alter s --ordering key --filter none");
-    run("queues create new --topic t --ordering none");
-    assertThat(changes()).containsExactly("{\"topic\":\"t\"}",
-        "{\"topic\":\"t\",\"ordering\":\"key\",\"filter\":\"none\"}", "{\"topic\":\"t\",\"start\":\"earliest\"}");
-  }
-
-  @Test
   void headerValuesAreReadFromAFileAndNeverPrinted() throws IOException {
     SERVER.stubFor(put("/subscriptions/s").willReturn(jsonResponse("{\"headers\":{\"A\":\"b:hush\"}}", 201)));
     Path file = Files.writeString(home.resolve("headers"), "A: b:hush \r\n\r\nC:d\n");
@@ -181,13 +170,20 @@ class QueueCommandsTest {
   }
 
   @Test
-  void anOlderBrokerIsNotMistakenForAMissingQueueAndDoesNotIgnoreTheTopic() {
-    assertThat(run("queues delete q --topic other --yes").exitCode()).isEqualTo(ExitCode.NOT_FOUND);
-    assertThat(changes()).isEmpty();
-    for (String command : List.of("pause q", "records q", "due q 0 1")) {
-      assertThat(run("queues " + command).err()).contains("does not support this command");
-    }
-    assertThat(run("queues pause missing").err()).contains("queue missing does not exist");
+  void aMissingRecordIsNotMistakenForAMissingQueue() {
+    assertThat(run("queues due q 0 1").err()).contains("not here").doesNotContain("does not exist");
+    assertThat(run("queues due missing 0 1").err()).contains("queue missing does not exist");
+  }
+
+  @Test
+  void aRejectedDeletionAsksForTheTopicOnlyIfSeveralQueuesHaveTheName() {
+    SERVER.stubFor(delete("/queues/q").willReturn(jsonResponse("{\"error_code\":400,\"message\":\"No.\"}", 400)));
+    assertThat(run("queues delete q --yes").err()).contains("No.").doesNotContain("--topic");
+
+    SERVER.answer("/queues", "{\"queues\":[" + QUEUE + ",{\"name\":\"q\",\"topic\":\"u\"}]}");
+    Outcome ambiguous = run("queues delete q --yes");
+    assertThat(ambiguous.exitCode()).isEqualTo(ExitCode.USAGE);
+    assertThat(ambiguous.err()).contains("select one with --topic");
   }
 
   @Test
@@ -283,21 +279,10 @@ class QueueCommandsTest {
 
   @Test
   void aDelayIsSentWithEachRecord() {
-    SERVER.stubFor(get("/topics/t").willReturn(okJson(TOPIC).withHeader("Metadata-Level", "3")));
+    SERVER.answer("/topics/t", TOPIC);
     SERVER.stubFor(
         post(urlPathEqualTo("/topics/t")).willReturn(okJson("{\"offsets\":[{\"partition\":0,\"offset\":0}]}")));
     assertThat(run("produce t --delay 10s").exitCode()).isEqualTo(ExitCode.OK);
     assertThat(changes()).containsExactly("{\"records\":[{\"value\":\"YQ==\",\"delay_ms\":10000}]}");
-  }
-
-  @Test
-  void anOlderBrokerIsReportedBeforeAnythingIsWritten() {
-    SERVER.stubFor(get("/queues").willReturn(jsonResponse("{\"error_code\":404}", 404)));
-    SERVER.answer("/topics/t", TOPIC);
-    assertThat(run("produce t --delay 10s").err()).contains("--delay requires metadata level 3");
-    SERVER.stubFor(get("/topics/t").willReturn(okJson(TOPIC).withHeader("Metadata-Level", "3")));
-    assertThat(run("produce t --delay 10s").exitCode()).isEqualTo(ExitCode.CONFLICT);
-    assertThat(run("queues create new --topic t").err()).contains("does not support queues");
-    assertThat(changes()).isEmpty();
   }
 }

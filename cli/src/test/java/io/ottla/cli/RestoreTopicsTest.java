@@ -3,7 +3,6 @@ package io.ottla.cli;
 import static com.github.tomakehurst.wiremock.client.WireMock.aResponse;
 import static com.github.tomakehurst.wiremock.client.WireMock.containing;
 import static com.github.tomakehurst.wiremock.client.WireMock.equalToJson;
-import static com.github.tomakehurst.wiremock.client.WireMock.get;
 import static com.github.tomakehurst.wiremock.client.WireMock.jsonResponse;
 import static com.github.tomakehurst.wiremock.client.WireMock.matchingJsonPath;
 import static com.github.tomakehurst.wiremock.client.WireMock.noContent;
@@ -35,10 +34,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/**
- * Restores a backup in the format of the previous release, into a broker of that release that accepts one record per
- * request.
- */
+/** Restores a backup of format 1 into a broker that accepts one record per request. */
 class RestoreTopicsTest {
   private static final String C = StubbedServer.CLUSTER;
 
@@ -73,7 +69,7 @@ class RestoreTopicsTest {
     SERVER.stubFor(post(urlPathEqualTo("/topics/t")).withRequestBody(matchingJsonPath("$.records[1]"))
         .willReturn(jsonResponse("{\"error_code\":413,\"message\":\"A request may contain at most 1 "
             + "records.\"}", 413)));
-    SERVER.stubFor(put("/consumers/g/offsets").willReturn(noContent()));
+    SERVER.stubFor(put(C + "/consumer-groups/g/offsets").willReturn(noContent()));
   }
 
   private Outcome restore() {
@@ -85,14 +81,12 @@ class RestoreTopicsTest {
     Outcome outcome = restore();
     assertThat(outcome.exitCode()).as(outcome.err()).isEqualTo(ExitCode.OK);
     assertThat(outcome.err()).contains("2 records acknowledged", "retention.ms is raised from 5");
-    SERVER.verify(putRequestedFor(urlPathEqualTo("/consumers/g/offsets"))
-        .withRequestBody(equalToJson("{\"offsets\":[{\"topic\":\"t\",\"partition\":0,\"offset\":1}]}")));
+    SERVER.verify(putRequestedFor(urlPathEqualTo(C + "/consumer-groups/g/offsets")).withRequestBody(equalToJson("""
+        {"offsets":[{"topic_name":"t","partition_id":0,"offset":1,"commit_metadata":"","is_start":false}]}""")));
   }
 
   @Test
-  void aLostResponseIsRetriedWithTheSameKeyIfTheClusterSupportsKeys() {
-    SERVER.stubFor(get("/topics/t")
-        .willReturn(okJson("{\"partitions\":[{\"partition\":0}]}").withHeader("Metadata-Level", "3")));
+  void aLostResponseIsRetriedWithTheSameKey() {
     SERVER.stubFor(post(urlPathEqualTo("/topics/t")).withRequestBody(containing("Mg=="))
         .withRequestBody(notContaining("MQ==")).inScenario("lost").whenScenarioStateIs(Scenario.STARTED)
         .willReturn(aResponse().withFault(Fault.EMPTY_RESPONSE)).willSetStateTo("well"));
@@ -117,14 +111,9 @@ class RestoreTopicsTest {
   }
 
   @Test
-  void aSchemaIsRestoredAfterTheRecordsAndOnlyIntoAClusterThatSupportsIt() throws IOException {
+  void aSchemaIsRestoredAfterTheRecords() throws IOException {
     Path file = backup.resolve("cluster.json");
     Files.writeString(file, Files.readString(file).replace("\"name\":\"t\",", "\"name\":\"t\",\"schema\":\"false\","));
-    SERVER.answer(C + "/features", "{\"data\":[{\"level\":2}]}");
-    assertThat(restore().err()).contains("nothing was restored", "features upgrade");
-    assertThat(SERVER.getAllServeEvents()).allMatch(event -> event.getRequest().getMethod().getName().equals("GET"));
-
-    SERVER.answer(C + "/features", "{\"data\":[{\"level\":3}]}");
     SERVER.stubFor(put("/topics/t/schema").withRequestBody(containing("false")).willReturn(okJson("{}")));
     assertThat(restore().exitCode()).isZero();
     List<String> requests = SERVER.getAllServeEvents().reversed().stream()

@@ -52,11 +52,8 @@ class SchemasCommandTest {
   }
 
   @Test
-  void subjectAclsNeedTheRegistrysLevel() {
+  void anAclCanNameASubject() {
     String[] add = {"acls", "add", "--allow-principal", "User:a", "--subject", "s"};
-    SERVER.answer(StubbedServer.CLUSTER + "/features", "{\"data\":[{\"level\":3}]}");
-    assertThat(SERVER.run(new Cli(home), add).err()).contains("requires metadata level 4");
-    SERVER.answer(StubbedServer.CLUSTER + "/features", "{\"data\":[{\"level\":4}]}");
     SERVER.stubFor(post(StubbedServer.CLUSTER + "/acls:batch").willReturn(okJson("{}")));
     assertThat(SERVER.run(new Cli(home), add).out()).containsPattern("SUBJECT +s +LITERAL");
   }
@@ -84,9 +81,7 @@ class SchemasCommandTest {
   }
 
   @Test
-  void getDistinguishesAMissingSubjectFromAMissingRegistry() {
-    assertThat(run("get s").err()).contains("has no schema registry", "ottla features upgrade");
-    SERVER.answer("/schemas/types", "[]");
+  void getReportsAMissingSubjectAndFindsAnId() {
     assertThat(run("get s").exitCode()).isEqualTo(ExitCode.NOT_FOUND);
     SERVER.answer("/schemas/ids/7", "{\"schema\":\"\\\"int\\\"\"}");
     assertThat(run("get --id 7").out()).isEqualTo("\"int\"\n");
@@ -114,6 +109,6 @@ class SchemasCommandTest {
     assertThat(run("config s --mode readonly --compatibility full").lines().getLast().split(" +"))
         .containsExactly("FULL", "STRICT", "true", "READONLY");
     assertThat(SERVER.getAllServeEvents().reversed()).map(event -> event.getRequest().getUrl())
-        .startsWith("/config/s", "/mode/s?force=false");
+        .containsSequence("/config/s", "/mode/s?force=false");
   }
 }

@@ -65,17 +65,6 @@ class SearchCommandTest {
   }
 
   @Test
-  void theHitsOfABrokerThatIgnoresTheTextAreNotPrinted() {
-    respond("", "{'event':'progress','cursor':'a'}", hit(0), done("end", 1, ""));
-
-    Cli.Outcome outcome = search("5");
-
-    assertThat(outcome.exitCode()).isEqualTo(1);
-    assertThat(outcome.out()).isEmpty();
-    assertThat(outcome.err()).contains("upgrade the brokers");
-  }
-
-  @Test
   void theOffsetsThatAnOpenTransactionHoldsBackAreReported() {
     respond("", done("end", 7, ""));
     SERVER.answer("/ottla/v1/topics/t/replicas", """

@@ -61,7 +61,8 @@ class SecurityCommandsTest {
     SERVER.stubFor(patch(urlEqualTo(C + "/users/a%20b")).withRequestBody(equalToJson("{\"is_enabled\":false}"))
         .willReturn(okJson("{}")));
     SERVER.stubFor(delete(C + "/users/a%20b").willReturn(noContent()));
-    SERVER.stubFor(get(C + "/users").willReturn(okJson("{\"data\":[{\"user_name\":\"a b\",\"is_enabled\":false}]}")));
+    SERVER.stubFor(get(C + "/users").willReturn(
+        okJson("{\"data\":[{\"user_name\":\"a b\",\"is_enabled\":false,\"has_password\":true}]}")));
 
     assertThat(run("users", "create", "a b", "--new-password-file", secret)).isEqualTo("created a b\n");
     run("users", "password", "a b", "--new-password-file", secret);
@@ -264,12 +265,12 @@ class SecurityCommandsTest {
     run("quotas", "remove", "a", "request_rate");
     assertThat(run("quotas", "list")).contains("1048576\n");
 
-    String feature = "{\"name\":\"metadata.level\",\"level\":2,\"newest_level\":2,\"nodes\":["
+    String feature = "{\"name\":\"metadata.level\",\"level\":6,\"newest_level\":6,\"nodes\":["
         + "{\"node_id\":1,\"role\":\"controller\",\"min_level\":null,\"max_level\":null}]}";
     SERVER.stubFor(get(C + "/features").willReturn(okJson("{\"data\":[" + feature + "]}")));
     SERVER.stubFor(post(C + "/features:upgrade")
         .withRequestBody(equalToJson("{\"validate_only\":true,\"level\":null}")).willReturn(okJson(feature)));
     assertThat(run("features")).contains("no answer");
-    assertThat(run("features", "upgrade", "--dry-run")).isEqualTo("metadata.level could be raised to 2\n");
+    assertThat(run("features", "upgrade", "--dry-run")).isEqualTo("metadata.level could be raised to 6\n");
   }
 }

@@ -12,12 +12,10 @@ import static com.github.tomakehurst.wiremock.client.WireMock.post;
 import static com.github.tomakehurst.wiremock.client.WireMock.postRequestedFor;
 import static com.github.tomakehurst.wiremock.client.WireMock.urlPathEqualTo;
 import static com.github.tomakehurst.wiremock.client.WireMock.urlPathMatching;
-import static com.github.tomakehurst.wiremock.core.WireMockConfiguration.options;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.github.tomakehurst.wiremock.client.ResponseDefinitionBuilder;
 import com.github.tomakehurst.wiremock.http.Fault;
-import com.github.tomakehurst.wiremock.junit5.WireMockExtension;
 import com.github.tomakehurst.wiremock.stubbing.Scenario;
 import io.ottla.cli.Cli.Outcome;
 import io.ottla.cli.terminal.ExitCode;
@@ -28,6 +26,7 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -44,8 +43,7 @@ class ServerAnswersTest {
   /** Seconds: the first attempt of a cold JVM alone may take one. */
   private static final String SEVERAL_ATTEMPTS = "3";
   @RegisterExtension
-  private static final WireMockExtension SERVER = WireMockExtension.newInstance()
-      .options(options().dynamicPort().bindAddress("127.0.0.1")).build();
+  private static final StubbedServer SERVER = new StubbedServer();
   @TempDir
   private Path home;
 
@@ -53,7 +51,12 @@ class ServerAnswersTest {
   void topicOfOnePartition() {
     SERVER.stubFor(get(urlPathEqualTo("/topics/t"))
         .willReturn(okJson("{\"name\":\"t\",\"partitions\":[{\"partition\":0,\"leader\":1}]}")));
-    SERVER.stubFor(get(urlPathEqualTo("/v3/clusters")).willReturn(okJson("{\"data\":[{\"cluster_id\":\"c1\"}]}")));
+  }
+
+  /** Produces without idempotency keys, whose retries have their own test class. */
+  private Outcome produce(String input, String... options) {
+    return run(input,
+        Stream.concat(Stream.of("produce", "t", "--acks", "1"), Stream.of(options)).toArray(String[]::new));
   }
 
   private Outcome run(String input, String... arguments) {
@@ -80,14 +83,14 @@ class ServerAnswersTest {
         .willReturn(error(503, 50302)).willSetStateTo("free"));
     SERVER.stubFor(
         post(urlPathEqualTo("/topics/t")).inScenario("busy").whenScenarioStateIs("free").willReturn(okJson(WRITTEN)));
-    assertThat(run("a\n", "produce", "t").exitCode()).isEqualTo(ExitCode.OK);
+    assertThat(produce("a\n").exitCode()).isEqualTo(ExitCode.OK);
     assertThat(produceRequests()).isEqualTo(2);
   }
 
   @Test
   void produceGivesUpWhenNothingIsEverTaken() {
     produceAnswers(error(503, 50302));
-    Outcome outcome = run("a\n", "produce", "t", "--retry-for", "1");
+    Outcome outcome = produce("a\n", "--retry-for", "1");
     assertThat(outcome.exitCode()).isEqualTo(ExitCode.UNREACHABLE);
     assertThat(outcome.err()).contains("line 1 not written");
     assertThat(produceRequests()).isGreaterThan(2);
@@ -96,7 +99,7 @@ class ServerAnswersTest {
   @Test
   void produceDoesNotRepeatWhatMayHaveBeenWritten() {
     produceAnswers(aResponse().withFault(Fault.CONNECTION_RESET_BY_PEER));
-    Outcome outcome = run("a\n", "produce", "t");
+    Outcome outcome = produce("a\n");
     assertThat(outcome.exitCode()).isEqualTo(ExitCode.UNKNOWN_OUTCOME);
     assertThat(outcome.err()).contains("line 1 may or may not have been written").contains("--retry-unknown");
     assertThat(produceRequests()).isEqualTo(1);
@@ -108,7 +111,7 @@ class ServerAnswersTest {
         .willReturn(aResponse().withFault(Fault.EMPTY_RESPONSE)).willSetStateTo("well"));
     SERVER.stubFor(
         post(urlPathEqualTo("/topics/t")).inScenario("reset").whenScenarioStateIs("well").willReturn(okJson(WRITTEN)));
-    assertThat(run("a\n", "produce", "t", "--retry-unknown").exitCode()).isEqualTo(ExitCode.OK);
+    assertThat(produce("a\n", "--retry-unknown").exitCode()).isEqualTo(ExitCode.OK);
   }
 
   @ParameterizedTest
@@ -123,7 +126,7 @@ class ServerAnswersTest {
     SERVER.stubFor(post(urlPathEqualTo("/topics/t")).inScenario("lost").whenScenarioStateIs("rejecting")
         .willReturn(aResponse().withStatus(status).withBody(body)));
 
-    Outcome outcome = run("a\n", "produce", "t", "--retry-unknown", "--retry-for", SEVERAL_ATTEMPTS);
+    Outcome outcome = produce("a\n", "--retry-unknown", "--retry-for", SEVERAL_ATTEMPTS);
 
     assertThat(produceRequests()).isGreaterThan(1);
     assertThat(outcome.exitCode()).isEqualTo(ExitCode.UNKNOWN_OUTCOME);
@@ -134,7 +137,7 @@ class ServerAnswersTest {
   @Tag("clients")
   void anAnswerThatComesTooLateIsUnknown() {
     produceAnswers(okJson(WRITTEN).withFixedDelay(10_000));
-    Outcome outcome = run("a\n", "produce", "t", "--timeout", "1");
+    Outcome outcome = produce("a\n", "--timeout", "1");
     assertThat(outcome.exitCode()).isEqualTo(ExitCode.UNKNOWN_OUTCOME);
   }
 
@@ -142,20 +145,20 @@ class ServerAnswersTest {
   void aTimeoutThatTheServerReportsIsUnknownToo() {
     produceAnswers(
         okJson("{\"offsets\":[{\"partition\":null,\"offset\":null,\"error_code\":50003,\"error\":\"timed out\"}]}"));
-    assertThat(run("a\n", "produce", "t").exitCode()).isEqualTo(ExitCode.UNKNOWN_OUTCOME);
+    assertThat(produce("a\n").exitCode()).isEqualTo(ExitCode.UNKNOWN_OUTCOME);
     assertThat(produceRequests()).isEqualTo(1);
   }
 
   @Test
   void anAnswerForFewerRecordsThanSentIsUnknown() {
     produceAnswers(okJson("{\"offsets\":[]}"));
-    assertThat(run("a\n", "produce", "t").exitCode()).isEqualTo(ExitCode.UNKNOWN_OUTCOME);
+    assertThat(produce("a\n").exitCode()).isEqualTo(ExitCode.UNKNOWN_OUTCOME);
   }
 
   @Test
   void anAnswerThatIsNotJsonIsUnknown() {
     produceAnswers(aResponse().withStatus(200).withBody("<html>a proxy says hello</html>"));
-    assertThat(run("a\n", "produce", "t").exitCode()).isEqualTo(ExitCode.UNKNOWN_OUTCOME);
+    assertThat(produce("a\n").exitCode()).isEqualTo(ExitCode.UNKNOWN_OUTCOME);
   }
 
   @Test
@@ -167,7 +170,7 @@ class ServerAnswersTest {
     SERVER.stubFor(post(urlPathEqualTo("/topics/t"))
         .withRequestBody(equalToJson("{\"records\":[{\"value\":\"Yg==\"}]}")).atPriority(1)
         .willReturn(okJson(WRITTEN)));
-    Outcome outcome = run("a\nb\n", "produce", "t", "--json");
+    Outcome outcome = produce("a\nb\n", "--json");
     assertThat(outcome.exitCode()).isEqualTo(ExitCode.OK);
     assertThat(Json.parse(outcome.out().getBytes(StandardCharsets.UTF_8)).path("acknowledged").asInt()).isEqualTo(2);
   }
@@ -176,8 +179,8 @@ class ServerAnswersTest {
   void aRejectedRecordStopsTheRunUnlessSkipped() {
     produceAnswers(
         okJson("{\"offsets\":[{\"partition\":null,\"offset\":null,\"error_code\":413,\"error\":\"too large\"}]}"));
-    assertThat(run("a\n", "produce", "t").exitCode()).isEqualTo(ExitCode.FAILED);
-    Outcome skipping = run("a\n", "produce", "t", "--skip-rejected");
+    assertThat(produce("a\n").exitCode()).isEqualTo(ExitCode.FAILED);
+    Outcome skipping = produce("a\n", "--skip-rejected");
     assertThat(skipping.exitCode()).isEqualTo(ExitCode.PARTLY_DONE);
     assertThat(skipping.err()).contains("line 1 rejected: too large (error_code 413)");
   }
@@ -188,7 +191,7 @@ class ServerAnswersTest {
         {"error_code":413,"message":"too large","outcome":"refused","offsets":[
         {"partition":0,"offset":null,"error_code":413,"error":"too large","outcome":"refused"},
         {"partition":0,"offset":null,"error_code":40002,"error":"no key","outcome":"refused"}]}"""));
-    Outcome skipping = run("a\nb\n", "produce", "t", "--skip-rejected");
+    Outcome skipping = produce("a\nb\n", "--skip-rejected");
     assertThat(skipping.exitCode()).isEqualTo(ExitCode.PARTLY_DONE);
     assertThat(skipping.err()).contains("line 1 rejected: too large", "line 2 rejected: no key");
   }
@@ -203,7 +206,7 @@ class ServerAnswersTest {
   @Test
   void producingToATopicThatIsNotThereIsNotFound() {
     SERVER.stubFor(get(urlPathEqualTo("/topics/t")).willReturn(error(404, 40403)));
-    Outcome outcome = run("a\n", "produce", "t");
+    Outcome outcome = produce("a\n");
     assertThat(outcome.exitCode()).isEqualTo(ExitCode.NOT_FOUND);
     assertThat(outcome.err()).contains("ottla topics create t");
   }
@@ -304,8 +307,9 @@ class ServerAnswersTest {
   void quorumStatusShowsWhatARecoveryWaitsFor() {
     SERVER.stubFor(get(urlPathEqualTo("/raft/v1/status"))
         .willReturn(okJson("{\"nodeId\":2,\"role\":\"LEADER\",\"active\":true,\"term\":5}")));
+    SERVER.answer("/raft/v1/recovery", "{\"inProgress\":false}");
     assertThat(new Cli(home).run("quorum", "status", "--controller", SERVER.baseUrl()).out())
-        .as("a controller of version 0.2").doesNotContain("recovery");
+        .doesNotContain("recovery");
     SERVER.stubFor(get(urlPathEqualTo("/raft/v1/recovery")).willReturn(okJson("""
         {"inProgress":true,"missingBrokers":[103],
          "waiting":[{"topic":"orders","partitions":[0,1],"reason":"waiting for brokers [103]"}],

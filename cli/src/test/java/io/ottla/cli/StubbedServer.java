@@ -8,9 +8,13 @@ import static com.github.tomakehurst.wiremock.client.WireMock.okJson;
 import static com.github.tomakehurst.wiremock.client.WireMock.urlPathEqualTo;
 import static com.github.tomakehurst.wiremock.core.WireMockConfiguration.options;
 
+import com.github.tomakehurst.wiremock.extension.ResponseTransformerV2;
+import com.github.tomakehurst.wiremock.http.HttpHeader;
+import com.github.tomakehurst.wiremock.http.Response;
 import com.github.tomakehurst.wiremock.junit5.WireMockExtension;
 import com.github.tomakehurst.wiremock.junit5.WireMockRuntimeInfo;
 import com.github.tomakehurst.wiremock.stubbing.Scenario;
+import com.github.tomakehurst.wiremock.stubbing.ServeEvent;
 import io.ottla.cli.Cli.Outcome;
 import java.util.stream.Stream;
 
@@ -20,7 +24,22 @@ public final class StubbedServer extends WireMockExtension {
   static final String CLUSTER = "/v3/clusters/c1";
 
   public StubbedServer() {
-    super(extensionOptions().options(options().dynamicPort().bindAddress("127.0.0.1")));
+    super(extensionOptions().options(options().dynamicPort().bindAddress("127.0.0.1").extensions(new DefaultLevel())));
+  }
+
+  /** Adds the metadata level to each response that lacks one, as a broker does to a topic's description. */
+  private static final class DefaultLevel implements ResponseTransformerV2 {
+    @Override
+    public Response transform(Response response, ServeEvent event) {
+      return response.getHeaders().getHeader("Metadata-Level").isPresent() ? response
+          : Response.Builder.like(response).headers(response.getHeaders().plus(new HttpHeader("Metadata-Level", "5")))
+              .build();
+    }
+
+    @Override
+    public String getName() {
+      return "default-level";
+    }
   }
 
   @Override
@@ -28,6 +47,15 @@ public final class StubbedServer extends WireMockExtension {
     stubFor(any(anyUrl()).atPriority(10)
         .willReturn(jsonResponse("{\"error_code\":40405,\"message\":\"not here\"}", 404)));
     answer("/v3/clusters", "{\"data\":[{\"cluster_id\":\"c1\"}]}");
+    answer("/ottla/v1/overview", "{\"metadata_level\":5}");
+  }
+
+  /** Reports to a backup that the cluster has no queues, subscriptions, group settings or schemas. */
+  void answerEmptyLists() {
+    answer("/queues", "{\"queues\":[]}");
+    answer("/subscriptions", "{\"subscriptions\":[]}");
+    answer(CLUSTER + "/group-configs", "{\"data\":[]}");
+    answer("/schemas/export", "{}");
   }
 
   /** To every GET of the path. */

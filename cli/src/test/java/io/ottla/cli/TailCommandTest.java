@@ -65,6 +65,7 @@ class TailCommandTest {
   private void handle(HttpExchange exchange) throws IOException {
     String path = exchange.getRequestURI().getPath();
     exchange.getResponseHeaders().set("Topic-Id", "T");
+    exchange.getResponseHeaders().set("Metadata-Level", "5");
     if (NDJSON.equals(exchange.getRequestHeaders().getFirst("Accept"))) {
       tails.add(new Tail(exchange.getLocalAddress().getPort(), exchange.getRequestURI().toString(),
           exchange.getRequestHeaders().getFirst("Last-Event-ID")));
@@ -141,24 +142,11 @@ class TailCommandTest {
         .isEqualTo("/topics/t/records?offset=latest&format=binary&control=true&keepalive=5000");
   }
 
-  private static HttpHandler filtered(HttpHandler stream) {
-    return exchange -> {
-      exchange.getResponseHeaders().set("Filter-Applied", "true");
-      stream.handle(exchange);
-    };
-  }
-
   @Test
-  void aFilteredTailPrintsNothingFromABrokerThatIgnoresTheFilter() {
-    script.addAll(List.of(ending(event(0, 3, "4@T")), ending(event(0, 3, "4@T"))));
-    Outcome rejected = tail("--filter", "key = \"a+b\"");
-    assertThat(rejected.out()).isEmpty();
-    assertThat(rejected.err()).contains("does not support filtered tails");
+  void theFilterIsSentToTheBroker() {
+    script.add(open(event(0, 4, "5@T")));
+    assertThat(tail("--filter", "key = \"a+b\"", "--values", "-n", "1").lines()).containsExactly("0/4");
     assertThat(tails.getFirst().target()).endsWith("&filter=key%20%3D%20%22a%2Bb%22");
-
-    script.addAll(List.of(filtered(ending(position("3@T"))), ending(event(0, 3, "4@T")),
-        filtered(open(event(0, 4, "5@T")))));
-    assertThat(tail("--filter", "a", "--values", "-n", "1").lines()).containsExactly("0/4");
   }
 
   @Test
@@ -193,10 +181,8 @@ class TailCommandTest {
   }
 
   @Test
-  void transientErrorsAndBrokersWithoutTailsAreSkipped() {
-    script.add(reply(406, "{'error_code':406}"));
+  void transientErrorsAreRetried() {
     script.add(ending(position("0:0@T"), "{'error_code':50302,'message':'busy','outcome':'refused'}\n"));
-    script.add(reply(406, "{'error_code':406}"));
     script.add(reply(429, "{'error_code':42901,'message':'too many tails'}"));
     script.add(open(event(0, 0, "0:1@T")));
     Outcome outcome = tail("--values", "-n", "1");
@@ -227,15 +213,6 @@ class TailCommandTest {
   void aRejectedRequestEndsTheCommand() {
     script.add(reply(403, "{'error_code':40301,'message':'no ACL'}"));
     assertThat(tail().exitCode()).isEqualTo(ExitCode.DENIED);
-  }
-
-  @ParameterizedTest
-  @CsvSource({"406", "200"})
-  void aClusterWithoutTailsIsAnErrorThatNamesTheAlternative(int status) {
-    script.addAll(List.of(reply(status, "[]"), reply(status, "[]")));
-    Outcome outcome = tail();
-    assertThat(outcome.exitCode()).isEqualTo(ExitCode.FAILED);
-    assertThat(outcome.err()).contains("does not support live tails", "ottla consume --follow");
   }
 
   @Test

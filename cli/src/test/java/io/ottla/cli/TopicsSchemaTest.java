@@ -2,7 +2,6 @@ package io.ottla.cli;
 
 import static com.github.tomakehurst.wiremock.client.WireMock.delete;
 import static com.github.tomakehurst.wiremock.client.WireMock.get;
-import static com.github.tomakehurst.wiremock.client.WireMock.jsonResponse;
 import static com.github.tomakehurst.wiremock.client.WireMock.noContent;
 import static com.github.tomakehurst.wiremock.client.WireMock.okJson;
 import static com.github.tomakehurst.wiremock.client.WireMock.put;
@@ -65,11 +64,5 @@ class TopicsSchemaTest {
     assertThat(schema("--set", home.resolve("missing").toString()).err()).contains("does not exist");
     assertThat(schema("--set", "-", "--delete").exitCode()).isEqualTo(ExitCode.USAGE);
     assertThat(SERVER.getAllServeEvents()).isEmpty();
-  }
-
-  @Test
-  void aBrokerWithoutSchemasIsReported() {
-    SERVER.stubFor(delete(PATH).willReturn(jsonResponse("{\"error_code\":404,\"message\":\"No resource\"}", 404)));
-    assertThat(schema("--delete").err()).contains("does not support topic schemas", "features upgrade");
   }
 }

@@ -77,11 +77,8 @@ class TransactionCommandsTest {
   }
 
   @Test
-  void anUnknownIdIsDistinguishedFromAnOlderBroker() {
+  void anUnknownIdIsNotFound() {
     SERVER.stubFor(get("/transactions/a").willReturn(jsonResponse("{\"error_code\":40414}", 404)));
     assertThat(run("describe a").exitCode()).isEqualTo(ExitCode.NOT_FOUND);
-    Outcome old = run("describe b");
-    assertThat(old.exitCode()).isEqualTo(ExitCode.CONFLICT);
-    assertThat(old.err()).contains("does not support transactions");
   }
 }

@@ -51,14 +51,14 @@ class TypedTopicsTest {
     return "{\"topic\":\"t\",\"partition\":0,\"offset\":" + offset + ",\"timestamp\":5000000000000," + fields + "}";
   }
 
-  private static void describe(String typed, int level) {
+  private static void describe(String typed) {
     SERVER.stubFor(get("/topics/t").willReturn(okJson("{\"partitions\":[{\"partition\":0}]}")
-        .withHeader("Typed-Parts", typed).withHeader("Metadata-Level", "" + level)));
+        .withHeader("Typed-Parts", typed)));
   }
 
   @BeforeEach
   void topic() {
-    describe("value", 4);
+    describe("value");
     SERVER.answer("/topics/t/partitions/0/offsets", "{\"beginning_offset\":0,\"end_offset\":4}");
     SERVER.answer(RECORDS, "[" + line(3, "\"key\":null,\"value\":\"AAAAAAn/\"") + "]");
     SERVER.stubFor(get(urlPathEqualTo(RECORDS)).withHeader("Accept", equalTo(AutoFormat.MEDIA_TYPE))
@@ -149,15 +149,13 @@ class TypedTopicsTest {
   @Test
   void produceSelectsTheEncodedPartsAndTheirSchemas() throws IOException {
     assertThat(produce("{}", "--raw")).containsExactly(" - {} 0");
-    describe("key,value", 4);
+    describe("key,value");
     assertThat(produce("a={}\n7=1", "--key-separator = --value-message shop.B")).containsExactly(
         "&encode=key,value&value_schema_id=latest&value_message=shop.B \"a\" {} 0",
         "&encode=key,value&value_schema_id=latest&value_message=shop.B 7 1 0");
-    describe("", 4);
+    describe("");
     assertThat(produce("{}", "")).containsExactly(" - {} 0");
     assertThat(produce("{}", "--value-schema-id 3")).containsExactly("&encode=value&value_schema_id=3 - {} 0");
-    describe("", 3);
-    assertThat(run("produce t --value-schema-id 3").exitCode()).isEqualTo(ExitCode.CONFLICT);
   }
 
   @Test

@@ -43,7 +43,6 @@ class WorkCommandTest {
 
   @BeforeEach
   void stubAQueue() {
-    SERVER.answer("/queues", "{\"queues\":[]}");
     SERVER.answer("/queues/q", "{\"lease_ms\":600000," + EMPTY + "}");
     Stream.of("/ack", "/release", "/reject", "/extend").forEach(
         action -> SERVER.stubFor(any(urlPathEqualTo("/queues/q" + action)).willReturn(okJson("{}"))));
@@ -113,7 +112,6 @@ class WorkCommandTest {
 
   @Test
   void theTopicSelectsAQueueOfAShareGroupAndAPauseIsReported() {
-    assertThat(script("--topic t -n 1", "true").exitCode()).isEqualTo(ExitCode.NOT_FOUND);
     SERVER.answer("/queues/q", "{\"topic\":\"t\",\"paused\":true,\"lease_ms\":600000}");
     respond("/receive", oneRecord());
     assertThat(script("--topic t -n 1", "true").err()).containsOnlyOnce("`ottla queues resume q --topic t`");
@@ -137,14 +135,6 @@ class WorkCommandTest {
     script(options, "exit 3");
     assertThat(bodies("/release"))
         .containsExactly("{\"receipts\":[\"r0\"]," + delay + "\"reason\":\"The command exited with code 3.\"}");
-  }
-
-  @Test
-  void aBrokerThatRejectsTheReasonStillGetsTheBackoff() {
-    respond("/receive", oneRecord());
-    respond("/release", error(40000), okJson("{}"));
-    assertThat(work("-n 1 -- false").err()).contains("the next delivery is in 16s", "1 released");
-    assertThat(bodies("/release")).hasSize(2).endsWith("{\"receipts\":[\"r0\"],\"delay_ms\":16000}");
   }
 
   @Test
@@ -278,15 +268,6 @@ class WorkCommandTest {
     assertThat(work("--", executable("#!/bin/sh\nrm \"$0\"\n")).exitCode()).isEqualTo(ExitCode.USAGE);
     assertThat(requests("/receive")).hasSize(2);
     assertThat(bodies("/release")).singleElement().asString().contains("\"count_delivery\":false");
-  }
-
-  @Test
-  void aBrokerThatCannotReturnARecordGetsAnOrdinaryRelease() throws IOException {
-    SERVER.answer("/queues/q", "{\"lease_ms\":600000,\"max_deliveries\":3}");
-    respond("/receive", oneRecord());
-    respond("/release", error(40000), okJson("{}"));
-    assertThat(work("--", executable("#!/bin/sh\nrm \"$0\"\n")).err()).contains("counts delivery 3", "1 dead");
-    assertThat(bodies("/release")).hasSize(2).endsWith("{\"receipts\":[\"r0\"],\"delay_ms\":0}");
   }
 
   private String executable(String text) throws IOException {

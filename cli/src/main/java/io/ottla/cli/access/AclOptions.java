@@ -80,10 +80,6 @@ final class AclOptions {
     return filters(removesOnlyLiterals() ? LITERAL : ANY);
   }
 
-  boolean hasSubjects() {
-    return !subjects.isEmpty();
-  }
-
   boolean removesOnlyLiterals() {
     return pattern == null && !resources().isEmpty();
   }

@@ -4,12 +4,10 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.ottla.cli.client.ClusterClient;
-import io.ottla.cli.client.Registry;
 import io.ottla.cli.command.CommandGroup;
 import io.ottla.cli.command.ServerOptions;
 import io.ottla.cli.terminal.Json;
 import io.ottla.cli.terminal.Table;
-import java.time.Duration;
 import java.util.LinkedHashSet;
 import java.util.Set;
 import java.util.stream.Collectors;
@@ -31,7 +29,7 @@ public final class AclsCommand extends CommandGroup {
       footer = {"", "Examples:", "  ottla acls list", "  ottla acls list --topic orders --resource-pattern-type match"})
   void list(@Mixin ServerOptions server, @Mixin AclOptions options,
       @Option(names = "--json", description = "Print a JSON array.") boolean json) {
-    ClusterClient client = client(server, options);
+    ClusterClient client = server.client(context());
     Set<JsonNode> found = new LinkedHashSet<>();
     options.toFind().forEach(filter -> client.list(path(filter)).forEach(acl -> found.add(described(acl))));
     print(found, json);
@@ -46,7 +44,7 @@ public final class AclsCommand extends CommandGroup {
       @Option(names = "--json", description = "Print the ACLs as a JSON array.") boolean json) {
     ObjectNode body = Json.object();
     ArrayNode data = body.putArray("data").addAll(options.toCreate());
-    client(server, options).change("POST", "/acls:batch", body);
+    server.client(context()).change("POST", "/acls:batch", body);
     Set<JsonNode> created = new LinkedHashSet<>();
     data.forEach(acl -> created.add(described(acl)));
     print(created, json);
@@ -60,7 +58,7 @@ public final class AclsCommand extends CommandGroup {
     if (options.isEmpty()) {
       throw new IllegalArgumentException("specify at least one filter for the ACLs to remove");
     }
-    ClusterClient client = client(server, options);
+    ClusterClient client = server.client(context());
     Set<JsonNode> removed = new LinkedHashSet<>();
     options.toRemove().forEach(filter -> client.change("DELETE", path(filter), "").json().path("data")
         .forEach(acl -> removed.add(described(acl))));
@@ -68,14 +66,6 @@ public final class AclsCommand extends CommandGroup {
     if (removed.isEmpty() && options.removesOnlyLiterals()) {
       console().printErr("no literal ACL matches; to remove prefixed ACLs, add --resource-pattern-type prefixed");
     }
-  }
-
-  private ClusterClient client(ServerOptions server, AclOptions options) {
-    ClusterClient client = server.client(context());
-    if (options.hasSubjects()) {
-      new Registry(client, Duration.ZERO).requireLevel("--subject cannot be used");
-    }
-    return client;
   }
 
   private static String path(ObjectNode filter) {

@@ -51,9 +51,8 @@ public final class UsersCommand extends CommandGroup {
     table.printTo(console());
   }
 
-  /** Older brokers omit the field, and all their users have a password. */
   private static boolean hasPassword(JsonNode user) {
-    return user.path("has_password").asBoolean(true);
+    return user.path("has_password").asBoolean();
   }
 
   private static String credentials(JsonNode user) {
@@ -140,5 +139,4 @@ public final class UsersCommand extends CommandGroup {
   private static String path(String user) {
     return "/users/" + ClusterClient.segment(user);
   }
-
 }

@@ -40,10 +40,7 @@ public final class Backup {
   static final String READ_ONLY_CONFIGS = "read_only_configs";
   /** The field of a topic in {@code cluster.json} that holds the text of its JSON Schema, if it has one. */
   static final String SCHEMA = "schema";
-  /**
-   * The field of {@code cluster.json} that is true if the backup has no record files. Earlier releases ignore the
-   * field, but also restore no topic whose file is missing.
-   */
+  /** The field of {@code cluster.json} that is true if the backup has no record files. */
   static final String WITHOUT_RECORDS = "without_records";
   private final Console console;
   private final ClusterClient client;
@@ -71,9 +68,9 @@ public final class Backup {
 
   /** Writes the backup to a directory, which must be empty or not exist, and returns the command's exit code. */
   public int write(Path path, boolean withSchemas, boolean withRecords) throws IOException, InterruptedException {
+    String clusterId = client.clusterId(); // If this request fails, the directory stays empty for a retry.
     BackupDirectory directory = BackupDirectory.create(path);
-    ObjectNode cluster = Json.object().put("format", BackupDirectory.FORMAT)
-        .put("cluster_id", client.clusterId())
+    ObjectNode cluster = Json.object().put("format", BackupDirectory.FORMAT).put("cluster_id", clusterId)
         .put("begun_at", Instant.now().toString());
     if (!withRecords) {
       cluster.put(WITHOUT_RECORDS, true);
@@ -119,9 +116,6 @@ public final class Backup {
     StoredRegistry.Saved registry =
         withSchemas ? StoredRegistry.save(console, client, directory, cluster) : StoredRegistry.Saved.NOTHING;
     List<StoredQueue> storedQueues = queues.addTo(cluster);
-    if (cluster.has(StoredGroupConfigs.FIELD) || storedQueues.stream().anyMatch(StoredQueue::needsCurrentFormat)) {
-      cluster.put("format", BackupDirectory.FORMAT_WITH_DELIVERY_SETTINGS);
-    }
     directory.complete(cluster);
     console.print("backed up " + console.count(described.size(), "topic")
         + " and " + console.count(cluster.path("groups").size(), "group") + (withRecords ? "" : ", without records"));
@@ -165,7 +159,7 @@ public final class Backup {
   private boolean hasCredentials() {
     return Stream.of("/users", "/acls", "/quotas")
         .map(kind -> client.read(client.cluster() + kind, ClusterClient.JSON))
-        .anyMatch(reply -> reply.ok() ? !reply.json().path("data").isEmpty() : reply.status() != 404);
+        .anyMatch(reply -> !reply.ok() || !reply.json().path("data").isEmpty());
   }
 
   private static ObjectNode changed(JsonNode configs, String source) {

@@ -27,9 +27,9 @@ import java.util.zip.GZIPOutputStream;
  * backup.
  */
 record BackupDirectory(Path path) {
-  static final int FORMAT = 1;
-  /** The format of a backup with queue or group settings that version 0.2 would omit. That version rejects it. */
-  static final int FORMAT_WITH_DELIVERY_SETTINGS = 2;
+  static final int FORMAT = 2;
+  /** An older format with a subset of the fields. */
+  private static final int OLDEST_FORMAT = 1;
   private static final int BUFFER_BYTES = 1 << 16;
   private static final FileAttribute<?> FOR_OWNER_ONLY = PosixFilePermissions
       .asFileAttribute(PosixFilePermissions.fromString("rw-------"));
@@ -101,9 +101,9 @@ record BackupDirectory(Path path) {
     }
     JsonNode cluster = Json.mapper().readTree(clusterFile().toFile());
     int format = StoredFormat.number(cluster, clusterFile().toString());
-    if (format != FORMAT && format != FORMAT_WITH_DELIVERY_SETTINGS) {
+    if (format < OLDEST_FORMAT || format > FORMAT) {
       throw new CommandFailure(ExitCode.FAILED, clusterFile() + " has format " + format + ", but this version "
-          + "supports only the formats " + FORMAT + " and " + FORMAT_WITH_DELIVERY_SETTINGS,
+          + "supports only the formats " + OLDEST_FORMAT + " and " + FORMAT,
           "restore it with the version that wrote it, or a newer one");
     }
     StoredFormat.requireBackup(cluster, clusterFile().toString());

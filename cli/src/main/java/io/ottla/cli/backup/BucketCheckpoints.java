@@ -3,7 +3,6 @@ package io.ottla.cli.backup;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.ottla.cli.client.ClusterClient;
-import io.ottla.cli.client.Reply;
 import io.ottla.cli.terminal.CommandFailure;
 import io.ottla.cli.terminal.Console;
 import io.ottla.cli.terminal.ExitCode;
@@ -36,12 +35,7 @@ final class BucketCheckpoints {
 
   /** Returns the cluster to restore, which is the requested one or else the only other one at the URL. */
   Source source(String url, Optional<String> requested) {
-    Reply reply = client.read(PATH, ClusterClient.JSON);
-    if (reply.status() == 404) {
-      throw new CommandFailure(ExitCode.FAILED, "the broker's version cannot restore from a bucket",
-          "upgrade all nodes, then run: ottla features upgrade");
-    }
-    JsonNode listing = ClusterClient.checked(reply).json();
+    JsonNode listing = ClusterClient.checked(client.read(PATH, ClusterClient.JSON)).json();
     String selected = select(listing, url, requested);
     return new Source(selected, listing.path("clusters").valueStream()
         .anyMatch(one -> id(one).equals(selected) && one.path("is_restored").asBoolean()));
@@ -107,7 +101,7 @@ final class BucketCheckpoints {
   static ObjectNode open(ObjectNode cluster, boolean withUsers, Supplier<List<NodeSecret>> secrets) {
     String source = "the checkpoint";
     int format = StoredFormat.number(cluster, source);
-    if (format != BackupDirectory.FORMAT_WITH_DELIVERY_SETTINGS) {
+    if (format != BackupDirectory.FORMAT) {
       throw new CommandFailure(ExitCode.FAILED, "this version does not support the checkpoint's format " + format,
           "restore it with the version that wrote it, or a newer one");
     }

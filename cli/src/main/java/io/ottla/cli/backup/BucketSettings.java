@@ -53,10 +53,6 @@ final class BucketSettings {
   /** Returns whether a cluster has a bucket. If the client may not know, the creation of the topic decides. */
   static boolean hasBucket(ClusterClient client) {
     Reply reply = client.read(client.cluster() + "/storage", ClusterClient.JSON);
-    return switch (reply.status()) {
-      case 403 -> true;
-      case 404, 409 -> false; // an older version or metadata level
-      default -> ClusterClient.checked(reply).json().path("is_enabled").asBoolean();
-    };
+    return reply.status() == 403 || ClusterClient.checked(reply).json().path("is_enabled").asBoolean();
   }
 }

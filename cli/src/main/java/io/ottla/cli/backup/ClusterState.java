@@ -126,12 +126,8 @@ final class ClusterState {
   }
 
   private ObjectNode missingUsers(JsonNode cluster) throws InterruptedException {
-    ObjectNode missing = StoredCredentials.missing(cluster.path(StoredCredentials.FIELD),
-        credentials.read(client.clusterId()), console::printErr);
-    if (StoredCredentials.hasScram(missing)) {
-      credentials.requireScramSupport();
-    }
-    return missing;
+    return StoredCredentials.missing(cluster.path(StoredCredentials.FIELD), credentials.read(client.clusterId()),
+        console::printErr);
   }
 
   private void restoreUsers(ObjectNode missing) throws InterruptedException {

@@ -26,7 +26,7 @@ final class DefaultMessages {
   DefaultMessages(Console console, ClusterClient client, JsonNode cluster, RegistryCopy restored, RegistryCopy target) {
     this.console = console;
     this.maintenance = new Maintenance(client);
-    // A source below metadata level 5 has no such setting. It gets the value that raising its level would set.
+    // An older backup has no such setting. It gets the value that the upgrade of its cluster would set.
     this.maxId = cluster.path(Backup.READ_ONLY_CONFIGS).path(MAX_ID)
         .asText(cluster.path("configs").path(MAX_ID).asText(Long.toString(restored.nextId() - 1)));
     this.restored = restored;
@@ -39,7 +39,6 @@ final class DefaultMessages {
       return;
     }
     try {
-      // A cluster below level 5 lists no value, and gets one when its level is raised.
       if (maintenance.brokerConfigs(Optional.empty()).valueStream()
           .noneMatch(one -> Restore.name(one).equals(MAX_ID) && !one.path("value").asText().equals(maxId))) {
         return;

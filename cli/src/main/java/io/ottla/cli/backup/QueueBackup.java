@@ -10,7 +10,6 @@ import io.ottla.cli.terminal.ExitCode;
 import io.ottla.cli.terminal.Json;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Optional;
 import java.util.Set;
 
 /**
@@ -42,10 +41,8 @@ final class QueueBackup {
     try {
       return client.get("/" + kind.plural()).path(kind.plural());
     } catch (CommandFailure failure) {
-      if (failure.exitCode() != ExitCode.NOT_FOUND) { // A broker of an earlier release lacks the endpoint.
-        console.printErr("the backup does not include " + kind.plural() + ": " + failure.text());
-        complete &= failure.exitCode() == ExitCode.DENIED;
-      }
+      console.printErr("the backup does not include " + kind.plural() + ": " + failure.text());
+      complete &= failure.exitCode() == ExitCode.DENIED;
       return Json.array();
     }
   }
@@ -69,25 +66,24 @@ final class QueueBackup {
   }
 
   private StoredQueue withCheckpoint(StoredQueue queue) {
-    String cause = "the cluster's metadata level is below 4";
     try {
-      Optional<StoredCheckpoint> checkpoint = StoredCheckpoint.read(client, queue.address());
-      checkpoint.map(one -> one.json().path("omitted_copies").asLong()).filter(count -> count > 0)
-          .ifPresent(count -> console.printErr("warning: the backup does not include " + count + " redriven copies of "
-              + queue.title() + " from its former dead-letter topic"));
-      if (checkpoint.isPresent()) {
-        return queue.with(checkpoint.get());
+      StoredCheckpoint checkpoint = StoredCheckpoint.read(client, queue.address());
+      long omitted = checkpoint.json().path("omitted_copies").asLong();
+      if (omitted > 0) {
+        console.printErr("warning: the backup does not include " + omitted + " redriven copies of " + queue.title()
+            + " from its former dead-letter topic");
       }
+      return queue.with(checkpoint);
     } catch (CommandFailure failure) {
       if (failure.exitCode() == ExitCode.NOT_FOUND) {
         throw failure;
       }
-      cause = failure.text();
       complete = false;
+      console.printErr("warning: the backup does not include the unsettled offsets of " + queue.title() + ", so a "
+          + "restore delivers all records from the first unsettled one, even if they were acknowledged: "
+          + failure.text());
+      return queue;
     }
-    console.printErr("warning: the backup does not include the unsettled offsets of " + queue.title() + ", so a "
-        + "restore delivers all records from the first unsettled one, even if they were acknowledged: " + cause);
-    return queue;
   }
 
   /** Adds the queues and subscriptions whose topics are in {@code cluster.json} to that document, and returns them. */
@@ -105,7 +101,7 @@ final class QueueBackup {
     return StoredQueue.all(cluster);
   }
 
-  /** Returns false if a request failed for a reason other than a missing endpoint, queue or permission. */
+  /** Returns false if a request failed for a reason other than a missing queue or permission. */
   boolean isComplete() {
     return complete;
   }

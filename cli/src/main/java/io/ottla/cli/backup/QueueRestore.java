@@ -12,7 +12,6 @@ import io.ottla.cli.terminal.ExitCode;
 import io.ottla.cli.terminal.Json;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Objects;
 import java.util.function.Predicate;
 import java.util.stream.IntStream;
 
@@ -96,12 +95,8 @@ final class QueueRestore {
 
   private boolean exists(StoredQueue queue) {
     Reply reply = client.read(queue.address().path(""), ClusterClient.JSON);
-    if (reply.errorCode() == StoredCheckpoint.QUEUE_NOT_FOUND_CODE) {
-      return false;
-    }
     if (reply.status() == 404) {
-      throw new CommandFailure(ExitCode.CONFLICT,
-          reply.server() + " does not support " + queue.kind().plural() + "; upgrade the cluster");
+      return false;
     }
     JsonNode description = ClusterClient.checked(reply).json();
     String topic = description.path("topic").asText();
@@ -125,12 +120,8 @@ final class QueueRestore {
     boolean push = queue.kind() == Kind.SUBSCRIPTION;
     // With any other start position, such a queue could deliver records while it must not.
     boolean mustWait = queue.isPausedQueue() || !queue.headerNames().isEmpty();
-    Reply reply = queue.checkpoint().isPresent() || hasLetters || mustWait ? put(queue, "restore") : null;
-    // An older broker rejects the start position with 422. Any other cause of that status fails the second request too.
-    boolean restoring = mustWait
-        || (reply != null && reply.status() != 422 && reply.errorCode() != StoredCheckpoint.UNSUPPORTED_LEVEL_CODE);
-    JsonNode created =
-        created(queue, restoring ? Objects.requireNonNull(reply) : put(queue, push ? "latest" : "earliest"));
+    boolean restoring = queue.checkpoint().isPresent() || hasLetters || mustWait;
+    JsonNode created = created(queue, put(queue, restoring ? "restore" : push ? "latest" : "earliest"));
     try {
       if (push || queue.isPausedQueue()) {
         ClusterClient.checked(client.write("POST", queue.address().path("/pause"), ""));
@@ -145,7 +136,7 @@ final class QueueRestore {
       // the queue. A subscription is paused, and its secret is not yet shown.
       throw restoring && !push ? failure : rollBack(queue, failure);
     }
-    boolean exact = restoring && queue.checkpoint().isPresent();
+    boolean exact = queue.checkpoint().isPresent();
     if (!exact) {
       warnings.add(repeatedRecords(queue, topic));
     }
@@ -192,11 +183,8 @@ final class QueueRestore {
     if (queue.positions().isEmpty()) {
       return "starts at the first record, because the backup does not include its positions";
     }
-    int copies = queue.checkpoint().json().path(StoredCheckpoint.COPIES).size();
     return "delivers all " + records + " records from its first unsettled one, even if they were acknowledged, because "
-        + (queue.checkpoint().isPresent() ? "the cluster's metadata level is below 4"
-            : "the backup does not include its unsettled offsets")
-        + (copies == 0 ? "" : "; it does not deliver its " + copies + " redriven copies");
+        + "the backup does not include its unsettled offsets";
   }
 
   /**
@@ -256,7 +244,7 @@ final class QueueRestore {
   private CommandFailure rollBack(StoredQueue queue, CommandFailure cause) {
     try {
       Reply reply = client.write("DELETE", queue.address().path(""), "");
-      if (reply.errorCode() != StoredCheckpoint.QUEUE_NOT_FOUND_CODE) {
+      if (reply.status() != 404) {
         ClusterClient.checked(reply);
       }
       return cause;

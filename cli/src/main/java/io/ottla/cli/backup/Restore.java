@@ -69,9 +69,6 @@ public final class Restore {
     List<JsonNode> wanted = wanted(cluster.path("topics"), options.only());
     requireAbsent(wanted, existing);
     Schemas schemas = new Schemas(client);
-    if (wanted.stream().anyMatch(topic -> topic.has(Backup.SCHEMA))) {
-      schemas.requireSupport("the backup contains schemas, so nothing was restored");
-    }
     StoredGroups groups = new StoredGroups(cluster.path("groups"));
     List<StoredQueue> queues = queuesOf(cluster, wanted);
     Map<String, TopicContents> contents = new HashMap<>();

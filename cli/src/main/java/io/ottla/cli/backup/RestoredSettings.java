@@ -20,8 +20,6 @@ final class RestoredSettings {
   static final String MIN_INSYNC_REPLICAS = "min.insync.replicas";
   /** A backup has the source's value of this default, unless the source cluster does not have the setting. */
   static final String QUEUE_GRACE = "log.retention.queue.grace.ms";
-  /** The source cluster sets this itself, so it must not prevent a restore into a cluster that lacks the setting. */
-  private static final String BALANCE_ENABLE = "replica.balance.enable";
   private static final String RETENTION_MS = "retention.ms";
   private static final String RETENTION_BYTES = "retention.bytes";
   private static final String CLEANUP_POLICY = "cleanup.policy";
@@ -109,9 +107,8 @@ final class RestoredSettings {
    */
   Map<String, String> atCreation(boolean paused) {
     Map<String, String> settings = new TreeMap<>(own);
-    settings.remove(BALANCE_ENABLE);
     VALIDATING.forEach(settings::remove);
-    settings.replace(READ_ONLY, "false"); // a cluster that lacks the setting then fails before the load
+    settings.replace(READ_ONLY, "false"); // The records are not yet loaded.
     settings.putAll(temporary);
     if (paused) {
       settings.put(RETENTION_MS, PAUSED_MS);
@@ -144,9 +141,6 @@ final class RestoredSettings {
       String name = setting.path("name").asText();
       List<JsonNode> defaults = setting.path("synonyms").valueStream()
           .filter(synonym -> !synonym.path("source").asText().equals("DYNAMIC_TOPIC_CONFIG")).toList();
-      if (name.equals(BALANCE_ENABLE) && own.containsKey(name)) {
-        beforeLoading.put(name, own.get(name));
-      }
       // The default of remote.storage.enable is copied to new topics, so no existing topic inherits it.
       // BucketSettings has decided whether the topic keeps an inherited copy.
       if (own.containsKey(name) || defaults.isEmpty() || name.equals(BucketSettings.TIERED)

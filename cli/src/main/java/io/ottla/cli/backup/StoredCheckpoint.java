@@ -7,7 +7,6 @@ import io.ottla.cli.client.QueueAddress;
 import io.ottla.cli.client.Reply;
 import io.ottla.cli.terminal.Json;
 import java.util.List;
-import java.util.Optional;
 import java.util.function.BiConsumer;
 
 /**
@@ -26,13 +25,11 @@ record StoredCheckpoint(JsonNode json) {
   static final String SIGNERS = "signers";
   static final String END_OFFSETS = "end_offsets";
   static final String REDRIVE_OFFSETS = "redrive_offsets";
-  static final int UNSUPPORTED_LEVEL_CODE = 40_901;
-  static final int QUEUE_NOT_FOUND_CODE = 40_410;
   private static final int REPOSITIONED_CODE = 40_903;
   private static final int MAX_RESTARTS = 3;
 
-  /** Reads all pages, and returns nothing if the cluster does not support checkpoints. */
-  static Optional<StoredCheckpoint> read(ClusterClient client, QueueAddress queue) {
+  /** Reads all pages. */
+  static StoredCheckpoint read(ClusterClient client, QueueAddress queue) {
     ObjectNode all = Json.object();
     String page = "";
     int restarts = 0;
@@ -40,10 +37,6 @@ record StoredCheckpoint(JsonNode json) {
       Reply reply =
           client.read(queue.path("/checkpoint" + (page.isEmpty() ? "" : "?page=" + ClusterClient.segment(page))),
               ClusterClient.JSON);
-      if (reply.errorCode() == UNSUPPORTED_LEVEL_CODE
-          || (reply.status() == 404 && reply.errorCode() != QUEUE_NOT_FOUND_CODE)) {
-        return Optional.empty();
-      }
       if (reply.errorCode() == REPOSITIONED_CODE && !page.isEmpty() && restarts++ < MAX_RESTARTS) {
         page = "";
         continue;
@@ -58,7 +51,7 @@ record StoredCheckpoint(JsonNode json) {
       }
       page = body.path("next_page").asText("");
       if (page.isEmpty()) {
-        return Optional.of(new StoredCheckpoint(all.without("next_page")));
+        return new StoredCheckpoint(all.without("next_page"));
       }
     }
   }

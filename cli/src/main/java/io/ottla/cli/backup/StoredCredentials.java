@@ -69,10 +69,6 @@ final class StoredCredentials {
         .collect(Collectors.joining(", "));
   }
 
-  static boolean hasScram(JsonNode credentials) {
-    return !credentials.path(Kind.SCRAM.field).isEmpty();
-  }
-
   static ObjectNode acls(ObjectNode credentials) {
     return credentials.deepCopy().retain(Kind.ACL.field);
   }

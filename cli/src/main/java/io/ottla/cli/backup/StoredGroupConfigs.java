@@ -4,7 +4,6 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.ottla.cli.client.ClusterClient;
 import io.ottla.cli.client.QueueAddress;
-import io.ottla.cli.client.Reply;
 import io.ottla.cli.terminal.CommandFailure;
 import io.ottla.cli.terminal.Console;
 import io.ottla.cli.terminal.ExitCode;
@@ -34,10 +33,7 @@ final class StoredGroupConfigs {
   /** Adds the settings that the user may describe to {@code cluster.json}, and returns false if the request fails. */
   boolean save(ObjectNode cluster) {
     try {
-      Reply reply = list();
-      if (reply.status() != 404) { // A broker of an earlier release has no group settings.
-        ClusterClient.checked(reply).json().path("data").forEach(group -> cluster.withArrayProperty(FIELD).add(group));
-      }
+      list().forEach(group -> cluster.withArrayProperty(FIELD).add(group));
       return true;
     } catch (CommandFailure failure) {
       console.printErr("the backup does not include the settings of groups: " + failure.text());
@@ -45,8 +41,8 @@ final class StoredGroupConfigs {
     }
   }
 
-  private Reply list() {
-    return client.read(client.cluster() + "/group-configs", ClusterClient.JSON);
+  private JsonNode list() {
+    return client.list("/group-configs");
   }
 
   /**
@@ -64,7 +60,7 @@ final class StoredGroupConfigs {
     Set<String> configured = new HashSet<>();
     JsonNode existing;
     try {
-      ClusterClient.checked(list()).json().path("data").forEach(group -> configured.add(group.path(GROUP).asText()));
+      list().forEach(group -> configured.add(group.path(GROUP).asText()));
       existing = client.get("/queues").path("queues");
     } catch (CommandFailure failure) {
       wanted.forEach(group -> reportFailure(group, failure));

@@ -20,7 +20,6 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
 import java.util.function.Consumer;
-import java.util.stream.Collectors;
 
 /**
  * The consumer groups in a backup's {@code cluster.json}. For each group, {@code offsets} holds the committed offsets,
@@ -84,9 +83,8 @@ final class StoredGroups {
 
   private static List<Position> positions(ClusterClient client, String group) {
     Reply reply = client.read(path(client, group), ClusterClient.JSON);
-    if (reply.status() == 404) { // The broker runs the previous release, or the group was deleted after it was listed.
-      return new Groups(client).offsets(group).entrySet().stream()
-          .map(commit -> new Position(commit.getKey(), commit.getValue(), "", false)).toList();
+    if (reply.status() == 404) { // The group was deleted after it was listed.
+      return List.of();
     }
     return ClusterClient.checked(reply).json().path("offsets").valueStream()
         .map(one -> new Position(new Partition(one.path("topic_name").asText(), one.path("partition_id").asInt()),
@@ -172,13 +170,7 @@ final class StoredGroups {
           .put("partition_id", position.partition().number()).put("offset", position.offset())
           .put("commit_metadata", position.metadata()).put("is_start", position.start());
     }
-    Reply reply = client.write("PUT", path(client, group), body);
-    if (reply.status() == 404) { // A broker of the previous release lacks this endpoint, so commit all offsets.
-      new Groups(client).reset(group,
-          positions.stream().collect(Collectors.toMap(Position::partition, Position::offset)));
-    } else {
-      ClusterClient.checked(reply);
-    }
+    ClusterClient.checked(client.write("PUT", path(client, group), body));
   }
 
   private static String path(ClusterClient client, String group) {

@@ -3,7 +3,6 @@ package io.ottla.cli.backup;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.ottla.cli.client.QueueAddress;
-import io.ottla.cli.client.QueueClient;
 import io.ottla.cli.client.QueueClient.Kind;
 import io.ottla.cli.terminal.Console;
 import io.ottla.cli.terminal.Json;
@@ -80,12 +79,6 @@ record StoredQueue(Kind kind, String name, String topic, boolean sharesName, Obj
 
   boolean isPausedQueue() {
     return kind == Kind.QUEUE && state.equals(PAUSED);
-  }
-
-  /** Returns whether version 0.2 would restore the queue without a setting, and so deliver records differently. */
-  boolean needsCurrentFormat() {
-    return isPausedQueue() || !headerNames.isEmpty()
-        || QueueClient.DELIVERY_SETTINGS.stream().anyMatch(settings::has);
   }
 
   /** Returns the name of the dead-letter topic, or an empty string. */

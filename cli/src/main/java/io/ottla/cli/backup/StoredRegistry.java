@@ -48,8 +48,7 @@ final class StoredRegistry {
       throws IOException {
     RegistryCopy copy;
     try {
-      // A broker whose version predates the registry returns 404.
-      copy = RegistryCopy.of(new Registry(client, client.timeout()).find(Registry.EXPORT).orElseGet(Json::object));
+      copy = RegistryCopy.of(new Registry(client, client.timeout()).get(Registry.EXPORT));
     } catch (CommandFailure failure) {
       console.printErr("the backup does not include the schema registry: " + failure.text());
       return new Saved("", false);
@@ -75,16 +74,13 @@ final class StoredRegistry {
     return new Saved(copy.subjects().isEmpty() ? "" : copy.summary(console), complete);
   }
 
-  /** Fails if the cluster cannot take the selected topics' schemas or validation settings. Changes nothing. */
+  /** Fails if the cluster cannot take the selected topics' schemas. Changes nothing. */
   static StoredRegistry check(Console console, ClusterClient client, @Nullable BackupDirectory directory,
       JsonNode cluster, List<JsonNode> topics, Restore.Options options) throws IOException {
     Registry registry = new Registry(client, client.timeout());
     List<String> typed = topics.stream()
         .filter(topic -> RestoredSettings.VALIDATING.stream().anyMatch(topic.path("configs")::has))
         .map(StoredRegistry::name).toList();
-    if (!typed.isEmpty()) {
-      registry.requireLevel("the backup contains typed topics, so nothing was restored");
-    }
     if (!options.withSchemas() || !cluster.has(FIELD)) {
       return new StoredRegistry(console, null);
     }
@@ -98,7 +94,6 @@ final class StoredRegistry {
       return new StoredRegistry(console, null);
     }
     try {
-      registry.requireLevel("the backup contains registered schemas");
       RegistryImport pending = new RegistryImport(registry, wanted, RegistryImport.Purpose.RESTORE, console::printErr);
       if (directory != null && !cluster.path("cluster_id").asText().equals(client.clusterId())) {
         warnOfReusedIds(console, directory, typed, all, pending.target());

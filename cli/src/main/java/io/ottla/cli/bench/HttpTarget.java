@@ -45,14 +45,14 @@ public final class HttpTarget implements BenchTarget, AutoCloseable {
       Consumer<String> warnings) throws InterruptedException {
     this.options = options;
     this.endpoints = servers.stream().map(server -> Endpoint.of(server, credentials)).toList();
-    this.client = new ClusterClient(servers, REQUEST_TIMEOUT, warnings, credentials);
+    ClusterClient anyServer = new ClusterClient(servers, REQUEST_TIMEOUT, warnings, credentials);
+    // Other REST proxies would ignore the idempotency keys.
+    this.client = options.idempotent ? anyServer.withVersionCheck() : anyServer;
     this.topics = new Topics(client);
     String name = "bench-" + Long.toString(System.currentTimeMillis(), 36);
     this.written = options.topic.isEmpty() ? createTopic(name) : options.topic;
-    if (options.idempotent && !topics.produceTarget(written).supportsKeys()) {
-      createdTopics.forEach(topics::delete);
-      throw new CommandFailure(ExitCode.FAILED, "--idempotent requires a cluster that supports idempotency keys",
-          "upgrade all nodes, and then run `ottla features upgrade`");
+    if (options.idempotent && !options.topic.isEmpty()) {
+      topics.describe(written); // runs the version check
     }
     this.drained =
         options.topic.isEmpty() && options.drain > 0 && supportsPartitionReads() ? createTopic(name + "-drain") : "";

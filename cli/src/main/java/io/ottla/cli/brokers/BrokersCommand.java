@@ -47,7 +47,7 @@ public final class BrokersCommand extends CommandGroup {
 
     @Override
     public Integer call() {
-      ClusterClient client = client();
+      ClusterClient client = server.clientForUpgrade(context());
       JsonNode brokers = new Maintenance(client).brokers();
       if (json) {
         console().print(Json.compact(brokers));
@@ -70,7 +70,7 @@ public final class BrokersCommand extends CommandGroup {
       return ExitCode.OK;
     }
 
-    /** Prints nothing if the broker's version does not report the listeners. */
+    /** Prints nothing if the request has failed, because the listeners only supplement the list. */
     private void printKafkaListeners(Reply brokers) {
       if (!brokers.ok())
         return;
@@ -110,7 +110,7 @@ public final class BrokersCommand extends CommandGroup {
 
     @Override
     public Integer call() throws InterruptedException {
-      Optional<JsonNode> broker = new Maintenance(client()).restartCheck(node);
+      Optional<JsonNode> broker = new Maintenance(server.clientForUpgrade(context())).restartCheck(node);
       List<URI> controllers = server.controllers(context());
       @Nullable
       Quorum quorum = controllers.isEmpty() ? null : quorum(QuorumStatusCommand
@@ -201,7 +201,7 @@ public final class BrokersCommand extends CommandGroup {
       if (cancel && wait) {
         throw new CommandFailure(ExitCode.USAGE, "--cancel cannot be combined with --wait");
       }
-      Maintenance maintenance = new Maintenance(client());
+      Maintenance maintenance = new Maintenance(server.clientForUpgrade(context()));
       if (cancel) {
         maintenance.cancelDecommission(broker);
         report(Optional.empty(), "broker " + broker + " stays");
@@ -260,7 +260,7 @@ public final class BrokersCommand extends CommandGroup {
 
     @Override
     public Integer call() {
-      new Maintenance(client()).unregister(broker);
+      new Maintenance(server.clientForUpgrade(context())).unregister(broker);
       console().print("broker " + broker + " is not part of the cluster any more");
       return ExitCode.OK;
     }

@@ -18,6 +18,7 @@ import java.util.Collections;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
@@ -38,6 +39,7 @@ public final class ClusterClient {
   private final List<URI> servers;
   private final Duration timeout;
   private final Consumer<String> warnings;
+  private final @Nullable VersionCheck versionCheck;
   private volatile @Nullable String clusterPath;
   /** The index of the broker to try first, which is the last one that responded without a server error. */
   private final AtomicInteger preferred = new AtomicInteger();
@@ -60,12 +62,23 @@ public final class ClusterClient {
   }
 
   public ClusterClient(HttpTransport transport, List<URI> servers, Duration timeout, Consumer<String> warnings) {
+    this(transport, servers, timeout, warnings, null);
+  }
+
+  private ClusterClient(HttpTransport transport, List<URI> servers, Duration timeout, Consumer<String> warnings,
+      @Nullable VersionCheck versionCheck) {
     this.transport = transport;
     if (servers.isEmpty())
       throw new IllegalArgumentException("no servers");
     this.servers = new CopyOnWriteArrayList<>(servers);
     this.timeout = timeout;
     this.warnings = warnings;
+    this.versionCheck = versionCheck;
+  }
+
+  /** Returns a client whose requests throw a {@link CommandFailure}, and change nothing, if the cluster is too old. */
+  public ClusterClient withVersionCheck() {
+    return new ClusterClient(transport, servers, timeout, warnings, new VersionCheck(transport));
   }
 
   /** Discovers the cluster's other brokers and adds those that are currently reachable as fallback servers. */
@@ -190,8 +203,13 @@ public final class ClusterClient {
   }
 
   private Result exchange(Call call, int index, Duration limit) throws InterruptedException {
-    Result result = transport.exchange(servers.get(index), call, limit);
+    URI server = servers.get(index);
+    boolean isRead = call.method().equals("GET");
+    Optional<Result> unchecked = versionCheck == null || isRead ? Optional.empty() : versionCheck.query(server, limit);
+    Result result = unchecked.isPresent() ? unchecked.get() : transport.exchange(server, call, limit);
     if (result instanceof Result.Responded(Reply reply)) {
+      if (versionCheck != null && isRead)
+        versionCheck.afterRead(call, reply, limit);
       reportWarnings(reply.headers());
       if (reply.status() < 500)
         preferred.set(index);

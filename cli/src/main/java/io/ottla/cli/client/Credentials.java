@@ -28,7 +28,6 @@ public final class Credentials {
    * is almost always enough, and then the changes are atomic.
    */
   private static final int MAX_CHANGES_PER_REQUEST = 5_000;
-  private static final int SCRAM_LEVEL = 3;
 
   private final Supplier<ActiveController> controllers;
   private final Consumer<String> warnings;
@@ -60,7 +59,7 @@ public final class Credentials {
     if (reply.status() == 404) {
       throw new CommandFailure(ExitCode.FAILED, "the server at the controller address does not provide users and "
           + "credentials",
-          "it may be a controller of an older version, a controller that is still starting, or a broker");
+          "it may be a controller that is still starting, or a broker");
     }
     return checked(reply).json();
   }
@@ -87,15 +86,6 @@ public final class Credentials {
       changes.subList(from, Math.min(changes.size(), from + MAX_CHANGES_PER_REQUEST))
           .forEach(change -> list(request, change.getKey()).add(change.getValue()));
       change(request);
-    }
-  }
-
-  /** Fails unless the cluster can store SCRAM credentials. Older controllers would silently ignore them. */
-  public void requireScramSupport() throws InterruptedException {
-    if (read().path("level").asInt() < SCRAM_LEVEL) {
-      throw new CommandFailure(ExitCode.FAILED,
-          "the backup has SCRAM credentials, which require metadata.level " + SCRAM_LEVEL,
-          "upgrade all nodes, then run: ottla features upgrade");
     }
   }
 

@@ -59,7 +59,7 @@ public final class Groups {
 
   /**
    * Returns the topics in which the group has a start position: the offset at which it started to consume a partition
-   * that has no commit yet. The list is empty if the group does not exist or the broker is too old to report this.
+   * that has no commit yet. The list is empty if the group does not exist.
    */
   public List<String> startedTopics(String group) {
     return found(client.read(path(group) + "/offsets", ClusterClient.JSON)).stream()

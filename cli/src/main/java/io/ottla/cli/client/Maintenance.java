@@ -121,7 +121,7 @@ public final class Maintenance {
     return topic.map(name -> checked(reply, name)).orElseGet(() -> ClusterClient.checked(reply)).json();
   }
 
-  /** Compares the logs of a topic's partitions without a leader. The reply is an error below metadata level 5. */
+  /** Compares the logs of a topic's partitions without a leader. The reply may have any status. */
   public Reply leaderCandidates(String topic) {
     return client.read(topicPath(topic) + "/partitions/-/leader:candidates", ClusterClient.JSON);
   }
@@ -163,10 +163,7 @@ public final class Maintenance {
   /** Returns the impact of restarting a broker now, or empty if the broker does not exist. */
   public Optional<JsonNode> restartCheck(int broker) {
     Reply reply = client.read(brokerPath(broker) + "/restart-check", ClusterClient.JSON);
-    // A broker of an earlier version has no restart-check endpoint and also returns 404. Query the status endpoint, so
-    // that an existing broker is not reported as missing.
-    return reply.status() == 404 && client.read(brokerPath(broker) + "/status", ClusterClient.JSON).status() == 404
-        ? Optional.empty() : Optional.of(ClusterClient.checked(reply).json());
+    return reply.status() == 404 ? Optional.empty() : Optional.of(ClusterClient.checked(reply).json());
   }
 
   public JsonNode decommission(int broker) {

@@ -37,11 +37,11 @@ public final class Mirrors {
   }
 
   public JsonNode list() {
-    return checked(supported(client.read("/mirrors", ClusterClient.JSON))).json().path("mirrors");
+    return checked(client.read("/mirrors", ClusterClient.JSON)).json().path("mirrors");
   }
 
   public Optional<JsonNode> find(String mirror) {
-    Reply reply = supported(client.read(path(mirror), ClusterClient.JSON));
+    Reply reply = client.read(path(mirror), ClusterClient.JSON);
     return reply.status() == 404 ? Optional.empty() : Optional.of(checked(reply).json());
   }
 
@@ -71,7 +71,7 @@ public final class Mirrors {
   }
 
   public void delete(String mirror) {
-    checked(supported(client.write("DELETE", path(mirror), "")));
+    checked(client.write("DELETE", path(mirror), ""));
   }
 
   /**
@@ -86,15 +86,6 @@ public final class Mirrors {
 
   private JsonNode get(String path) {
     return checked(client.read(path, ClusterClient.JSON)).json();
-  }
-
-  /** For a route that names only a mirror, any other 404 comes from a broker that lacks the route. */
-  private static Reply supported(Reply reply) {
-    if (reply.status() == 404 && reply.errorCode() != NOT_FOUND_CODE) {
-      throw new CommandFailure(ExitCode.CONFLICT, reply.server() + " does not support mirrors",
-          "upgrade all nodes, then run `ottla features upgrade`");
-    }
-    return reply;
   }
 
   /** An error message can quote the source cluster, so its control characters are replaced. */

@@ -13,7 +13,7 @@ import org.jspecify.annotations.Nullable;
  * @param topic selects one of the queues of a share group, which has one for each topic that it reads
  */
 public record QueueAddress(Kind kind, String name, @Nullable String topic) {
-  /** The field of a queue that belongs to a share group. A broker of an earlier version rejects it in a request. */
+  /** The field of a queue that belongs to a share group. */
   public static final String SHARE_GROUP = "share_group";
 
   /** @param rest the remainder of the path, which may be empty or have a query */

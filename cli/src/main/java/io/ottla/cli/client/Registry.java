@@ -12,8 +12,6 @@ import org.jspecify.annotations.Nullable;
 public final class Registry {
   /** Ottla's route for a consistent snapshot of all that the user may read. */
   public static final String EXPORT = "/schemas/export";
-  static final int REQUIRED_LEVEL = 4;
-  private static final String UPGRADE = "upgrade all nodes, then run `ottla features upgrade`";
   private static final long FIRST_PAUSE_MS = 100;
   private static final long LONGEST_PAUSE_MS = 2000;
 
@@ -33,20 +31,6 @@ public final class Registry {
   /** Returns the path of a subject's {@code config} or {@code mode}, or of the global one if the subject is null. */
   public static String settingPath(String kind, @Nullable String subject) {
     return "/" + kind + (subject == null ? "" : "/" + ClusterClient.segment(subject));
-  }
-
-  /** Returns false for a broker whose version predates the registry. */
-  public boolean exists() {
-    return read("/schemas/types").status() != 404;
-  }
-
-  /** Fails if the cluster reports a metadata level without a registry. */
-  public void requireLevel(String consequence) {
-    Reply reply = read(client.cluster() + "/features");
-    if (reply.status() == 404 || (reply.ok() && reply.json().at("/data/0/level").asInt() < REQUIRED_LEVEL)) {
-      throw new CommandFailure(ExitCode.CONFLICT,
-          "the schema registry requires metadata level " + REQUIRED_LEVEL + "; " + consequence, UPGRADE);
-    }
   }
 
   /** Sends a GET request, and returns the response regardless of its status. */
@@ -71,9 +55,6 @@ public final class Registry {
 
   /** Returns the body of a successful response, and otherwise throws a {@link CommandFailure}. */
   public JsonNode checked(Reply reply) {
-    if (reply.status() == 404 && !exists()) {
-      throw new CommandFailure(ExitCode.CONFLICT, reply.server() + " has no schema registry", UPGRADE);
-    }
     return ClusterClient.checked(reply).json();
   }
 

@@ -1,15 +1,11 @@
 package io.ottla.cli.client;
 
 import com.fasterxml.jackson.databind.util.RawValue;
-import io.ottla.cli.terminal.CommandFailure;
-import io.ottla.cli.terminal.ExitCode;
 import java.util.Optional;
 
 /** A client for the JSON Schemas of topics. Documents stay text, so that their numbers keep every digit. */
 public final class Schemas {
   private static final int UNKNOWN_TOPIC_CODE = 40401;
-  private static final int REQUIRED_LEVEL = 3;
-  private static final String UPGRADE = "upgrade all nodes, then run `ottla features upgrade`";
 
   private final ClusterClient client;
 
@@ -19,7 +15,7 @@ public final class Schemas {
 
   public record Schema(int version, String document) {}
 
-  /** Returns a topic's schema, or empty if the topic has none or the broker's version predates schemas. */
+  /** Returns a topic's schema, or empty if the topic has none. */
   public Optional<Schema> get(String topic) {
     Reply reply = client.read(path(topic), ClusterClient.JSON);
     if (reply.status() == 404 && reply.errorCode() != UNKNOWN_TOPIC_CODE) {
@@ -31,27 +27,12 @@ public final class Schemas {
 
   /** Sets a topic's schema and returns its version. */
   public int set(String topic, String document) {
-    return checked(client.write("PUT", path(topic), new RawValue(document))).json().path("version").asInt();
+    return ClusterClient.checked(client.write("PUT", path(topic), new RawValue(document))).json().path("version")
+        .asInt();
   }
 
   public void delete(String topic) {
-    checked(client.write("DELETE", path(topic), ""));
-  }
-
-  /** Fails if the cluster reports a metadata level without schemas. */
-  public void requireSupport(String consequence) {
-    Reply reply = client.read(client.cluster() + "/features", ClusterClient.JSON);
-    if (reply.status() == 404 || (reply.ok() && reply.json().at("/data/0/level").asInt() < REQUIRED_LEVEL)) {
-      throw new CommandFailure(ExitCode.CONFLICT,
-          "topic schemas require metadata level " + REQUIRED_LEVEL + "; " + consequence, UPGRADE);
-    }
-  }
-
-  private static Reply checked(Reply reply) {
-    if (reply.errorCode() == 404 && !reply.errorMessage().startsWith("Topic ")) {
-      throw new CommandFailure(ExitCode.CONFLICT, reply.server() + " does not support topic schemas", UPGRADE);
-    }
-    return ClusterClient.checked(reply);
+    ClusterClient.checked(client.write("DELETE", path(topic), ""));
   }
 
   private static String path(String topic) {

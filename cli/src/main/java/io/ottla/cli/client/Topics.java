@@ -16,7 +16,6 @@ import java.util.OptionalInt;
 /** A client for the topic operations of the REST API. */
 public final class Topics {
   private static final int EXISTS_CODE = 40002;
-  private static final int IDEMPOTENCY_LEVEL = 3;
   private static final Duration DEFAULT_KEY_WINDOW = Duration.ofDays(1);
   private static final long DEFAULT_MAX_KEYS = 100_000;
   private final ClusterClient client;
@@ -58,30 +57,19 @@ public final class Topics {
   /**
    * The properties of a topic that a producer needs.
    *
-   * @param keyWindow how long the topic remembers an idempotency key, or zero if the cluster does not support keys
+   * @param keyWindow how long the topic remembers an idempotency key
    * @param maxKeys how many idempotency keys each partition remembers
-   * @param hasRegistry whether every broker can encode JSON with a registered schema
    */
-  public record ProduceTarget(int partitions, Duration keyWindow, long maxKeys, TypedParts typed,
-      boolean hasRegistry) {
-    public boolean supportsKeys() {
-      return keyWindow.isPositive();
-    }
-  }
+  public record ProduceTarget(int partitions, Duration keyWindow, long maxKeys, TypedParts typed) {}
 
   /** Describes a topic for a producer, with one request that the ACL to write permits. Fails if it does not exist. */
   public ProduceTarget produceTarget(String name) {
     Reply reply = description(name);
     JsonNode topic = reply.json();
-    // A broker that predates idempotency keys does not send the header, and would ignore a key.
-    int level = reply.headers().firstValue("Metadata-Level").filter(text -> text.matches("[0-9]{1,9}"))
-        .map(Integer::parseInt).orElse(0);
     // The response has no settings unless the user may describe them.
     long windowMs = topic.path("configs").path("idempotency.window.ms").asLong(DEFAULT_KEY_WINDOW.toMillis());
-    return new ProduceTarget(topic.path("partitions").size(),
-        level < IDEMPOTENCY_LEVEL ? Duration.ZERO : Duration.ofMillis(windowMs),
-        topic.path("configs").path("idempotency.max.keys").asLong(DEFAULT_MAX_KEYS), TypedParts.of(reply),
-        level >= Registry.REQUIRED_LEVEL);
+    return new ProduceTarget(topic.path("partitions").size(), Duration.ofMillis(windowMs),
+        topic.path("configs").path("idempotency.max.keys").asLong(DEFAULT_MAX_KEYS), TypedParts.of(reply));
   }
 
   private Reply description(String name) {

@@ -46,7 +46,7 @@ final class RemoteStatus {
     boolean throughBroker = server.namesServer() || (server.dataDirectory() == null
         && environment.containsKey("OTTLA_SERVER") && environment.getOrDefault("OTTLA_CONTROLLERS", "").isBlank()
         && context.localClusters(null).noneMatch(LocalCluster::isRunning));
-    ClusterClient client = server.client(context);
+    ClusterClient client = server.clientForUpgrade(context);
     if (throughBroker) {
       client.get("/ottla/v1/quorum").path("nodes").forEach(status::addReportedController);
     } else {

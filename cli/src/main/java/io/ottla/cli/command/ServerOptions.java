@@ -58,7 +58,13 @@ public final class ServerOptions {
     return Duration.ofSeconds(timeoutSeconds);
   }
 
+  /** Returns a client that rejects a cluster that is older than the last release. */
   public ClusterClient client(Context context) {
+    return clientForUpgrade(context).withVersionCheck();
+  }
+
+  /** Returns a client that accepts any cluster, for the commands that an operator needs to upgrade one. */
+  public ClusterClient clientForUpgrade(Context context) {
     List<URI> urls = urls(context);
     return new ClusterClient(new HttpTransport(credentialOptions.credentials(context), connectTimeout(urls)), urls,
         timeout(),

@@ -26,8 +26,8 @@ import org.jspecify.annotations.Nullable;
  * each request can go to any broker and is retried until one responds.
  *
  * <p>Every request is safe to retry. A poll includes the id of the last response that arrived, so the broker redelivers
- * the records of a lost response. If a broker is too old to support this, the consumer is re-created and continues from
- * the committed offsets.
+ * the records of a lost response. If the first response is lost, the consumer is re-created and continues from the
+ * committed offsets.
  *
  * <p>Thread-safe, except that only one thread may poll.
  */
@@ -43,7 +43,7 @@ final class GroupConsumer {
   private final String group;
   private final String instance;
   private final String name = "ottla-" + UUID.randomUUID();
-  /** The id of the last poll response, or null before the first one or if the broker was too old to send an id. */
+  /** The id of the last poll response, or null before the first one. */
   private @Nullable String lastPollId;
 
   /**
@@ -99,21 +99,15 @@ final class GroupConsumer {
     Call call = Call.get(instance + "/records?timeout=" + waitMs + "&max_bytes=" + maxBytes + receipt
         + ReplicaOption.query(settings.nearest()), settings.format().mediaType()).once();
     Optional<Reply> reply = call(call, MARGIN.plusMillis(waitMs), settings.retryTimeout(), false);
-    boolean retried = reply.isEmpty() && lastPollId != null;
-    if (retried) {
+    if (reply.isEmpty() && lastPollId != null) {
       reply = call(call, MARGIN.plusMillis(waitMs), settings.retryTimeout(), false);
     }
     if (reply.isPresent() && !isGoneOrConflict(reply.get())) {
       Reply page = ClusterClient.checked(reply.get());
-      Optional<String> id = page.headers().firstValue("Poll-Id").filter(text -> text.matches("[0-9a-f]{1,16}"));
-      // A retry without a poll id came from an older broker, which skipped the lost records; rejoin in that case.
-      if (id.isPresent() || !retried) {
-        lastPollId = id.orElse(null);
-        return new Page(settings.format().records(page), OffsetReset.of(page), skippedTo(page), true);
-      }
-    } else {
-      reply.ifPresent(error -> retryReasons.accept(error.errorMessage()));
+      lastPollId = page.headers().firstValue("Poll-Id").filter(text -> text.matches("[0-9a-f]{1,16}")).orElse(null);
+      return new Page(settings.format().records(page), OffsetReset.of(page), skippedTo(page), true);
     }
+    reply.ifPresent(error -> retryReasons.accept(error.errorMessage()));
     join();
     return new Page(List.of(), List.of(), Map.of(), false);
   }

@@ -75,7 +75,7 @@ final class SearchRun {
       for (List<byte[]> lines = stream.nextLines(); lines != null; lines = stream.nextLines()) {
         for (byte[] line : lines) {
           JsonNode event = line.length == 0 ? Json.object() : EventLines.parse(stream, line, format);
-          accept(server, event);
+          accept(event);
           if (event.path("event").asText().equals("done"))
             return event;
         }
@@ -86,16 +86,8 @@ final class SearchRun {
     }
   }
 
-  private void accept(URI server, JsonNode event) throws IOException {
-    String type = event.path("event").asText();
-    if (type.equals("progress") && !event.has("order")) {
-      // An earlier version would ignore the text and the order, and send every record.
-      if (failuresInARow + 1 < client.servers().size())
-        throw new IOException("the broker runs an earlier version");
-      throw new CommandFailure(ExitCode.FAILED, "the broker at " + server + " does not support this command",
-          "upgrade the brokers");
-    }
-    if (type.equals("hit")) {
+  private void accept(JsonNode event) {
+    if (event.path("event").asText().equals("hit")) {
       print(FetchedRecord.of(event));
     } else if (!event.path("cursor").asText(cursor).equals(cursor)) {
       cursor = event.path("cursor").asText();

@@ -91,7 +91,7 @@ public final class TailCommand extends ClientCommand {
     Reply probe = ClusterClient
         .checked(client.read(topicPath() + "/partitions/" + first + "/records?offset=latest&max_records=1", "*/*"));
     StringJoiner id = new StringJoiner(",", partition == null ? "0:" : "",
-        "@" + probe.headers().firstValue("Topic-Id").orElseThrow(() -> TailRun.unsupported(probe.server())));
+        "@" + probe.headers().firstValue("Topic-Id").orElseThrow());
     for (int number = first; number < end; number++) {
       Offsets offsets = new Topics(client).offsets(topic, number);
       long readableEnd = isolation.isUncommitted() ? offsets.highWatermark() : offsets.end();

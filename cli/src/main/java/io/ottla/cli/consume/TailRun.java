@@ -25,11 +25,9 @@ final class TailRun {
   private static final long LONGEST_KEEPALIVE_MS = 5000;
   private static final long FIRST_PAUSE_MS = 50;
   private static final long LONGEST_PAUSE_MS = 1000;
-  private static final int NOT_ACCEPTABLE = 406;
   private final Console console;
   private final ClusterClient client;
   private final Call call;
-  private final boolean filtered;
   private final ReadFormat format;
   private final Duration silenceLimit;
   private final TailEvents events;
@@ -54,7 +52,6 @@ final class TailRun {
     this.client = client;
     this.call = Call.get(path + "&format=" + format.label() + "&control=true&keepalive=" + keepaliveMs
         + (filter == null ? "" : "&filter=" + ClusterClient.segment(filter)), EventLines.NDJSON);
-    this.filtered = filter != null;
     this.format = format;
     this.silenceLimit = Duration.ofMillis(MISSED_KEEPALIVES * keepaliveMs);
     this.events = events;
@@ -91,25 +88,14 @@ final class TailRun {
 
   private void follow() throws InterruptedException {
     client.refreshBrokers();
-    int withoutTails = 0;
     long pauseMs = FIRST_PAUSE_MS;
     for (URI server = client.servers().getFirst();; server = after(server)) {
       Call request = events.lastId().isEmpty() ? call : call.with("Last-Event-ID", events.lastId());
       long openedNs = System.nanoTime();
       try (LineStream stream = client.open(server, request, silenceLimit)) {
-        if (isTail(stream) && (!filtered || appliesFilter(stream))) {
-          print(stream);
-        } else if (stream.status() != 200 && stream.status() != NOT_ACCEPTABLE) {
+        if (stream.status() != 200)
           throw EventLines.retriable(stream.toReply());
-        } else if (started || ++withoutTails < client.servers().size()) {
-          // During a rolling upgrade, only some brokers serve tails or filter them.
-          throw new IOException("this broker does not support " + (filtered ? "filtered tails" : "live tails"));
-        } else if (filtered) {
-          throw new CommandFailure(ExitCode.FAILED, "the broker at " + server + " does not support filtered tails",
-              "upgrade the brokers, or omit --filter");
-        } else {
-          throw unsupported(server);
-        }
+        print(stream);
       } catch (IOException e) {
         if (!interrupted)
           console.printErr("the tail at " + server + " failed: " + e.getMessage() + "; reconnecting");
@@ -127,21 +113,6 @@ final class TailRun {
   private URI after(URI server) {
     List<URI> servers = client.servers().stream().distinct().toList();
     return servers.get((servers.indexOf(server) + 1) % servers.size());
-  }
-
-  private static boolean isTail(LineStream stream) {
-    return stream.status() == 200
-        && stream.headers().firstValue("Content-Type").orElse("").startsWith(EventLines.NDJSON);
-  }
-
-  /** A broker of an earlier version ignores the parameter, and sends all records. */
-  private static boolean appliesFilter(LineStream stream) {
-    return stream.headers().firstValue("Filter-Applied").isPresent();
-  }
-
-  static CommandFailure unsupported(URI server) {
-    return new CommandFailure(ExitCode.FAILED, "the broker at " + server + " does not support live tails",
-        "upgrade the brokers, or use `ottla consume --follow`");
   }
 
   /** Prints a stream until the run is over or the broker ends the stream, as it does when it shuts down. */

@@ -38,7 +38,7 @@ public final class RunningSettings {
 
   /**
    * Returns whether a restart would change nothing except to add the default Kafka listener. This is the case for a
-   * broker that an earlier release started.
+   * broker that started while no Kafka port was free.
    */
   public boolean lacksOnlyKafkaListener() {
     return pending().equals(List.of(NodeCommandLine.LISTENERS))

@@ -4,7 +4,6 @@ import io.ottla.cli.client.ClusterClient;
 import io.ottla.cli.client.Maintenance;
 import io.ottla.cli.client.Reply;
 import io.ottla.cli.command.ClientCommand;
-import io.ottla.cli.terminal.CommandFailure;
 import io.ottla.cli.terminal.ExitCode;
 import io.ottla.cli.terminal.Json;
 import java.time.Duration;
@@ -65,10 +64,6 @@ final class BalanceCommand extends ClientCommand {
   }
 
   private static BalancePlan parse(Reply reply) {
-    if (reply.status() == 404) {
-      throw new CommandFailure(ExitCode.CONFLICT, "this broker's version cannot balance replicas",
-          "upgrade the cluster, or use `ottla partitions reassign`");
-    }
     return new BalancePlan(ClusterClient.checked(reply).json());
   }
 }

@@ -8,7 +8,7 @@ import java.util.Optional;
 
 /** The progress in bytes of reassignments or of a decommissioning, with the estimated time that remains. */
 public record CopyProgress(long total, long remaining, long perSecond) {
-  /** Returns the sum, or empty if there is nothing to copy or a resource lacks the fields, as from an older broker. */
+  /** Returns the sum, or empty if there is nothing to copy or the progress of a resource is unknown. */
   public static Optional<CopyProgress> of(List<JsonNode> resources) {
     CopyProgress sum = new CopyProgress(sum(resources, "bytes_total"), sum(resources, "bytes_remaining"),
         sum(resources, "bytes_per_second"));

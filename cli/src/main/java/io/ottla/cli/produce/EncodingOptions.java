@@ -40,11 +40,6 @@ final class EncodingOptions {
   }
 
   Encoding encoding(ClusterClient client, String topic, ProduceTarget target) {
-    // An older broker would ignore the parameters and store the JSON.
-    if (selectsSchema() && !target.hasRegistry()) {
-      throw new CommandFailure(ExitCode.CONFLICT, "encoding with a schema requires metadata level 4; nothing was "
-          + "written", "upgrade all nodes, then run `ottla features upgrade`");
-    }
     return raw ? Encoding.NONE
         : new Encoding(schema(client, topic + "-key", target.typed().key(), keyId, keyMessage),
             schema(client, topic + "-value", target.typed().value(), valueId, valueMessage));

@@ -39,7 +39,6 @@ final class ProduceClient {
   private static final int AMBIGUOUS = 50003;
   private static final int TOO_LARGE = 413;
   private static final int UNPROCESSABLE = 422;
-  private static final int LEVEL_TOO_LOW = 40901;
   private static final int KEY_IN_USE = 40910;
   private static final int SCHEMA_UNAVAILABLE = 42207;
   /** Added to the client's timeout, so that the server times out first and its own response arrives. */
@@ -173,8 +172,7 @@ final class ProduceClient {
     // A server error without an outcome comes from a proxy, which may have forwarded the request.
     if (reply.outcome().equals("unknown") || reply.errorCode() == KEY_IN_USE || (reply.status() >= 500 && !refused))
       return Fate.UNKNOWN;
-    // The metadata level never decreases, so this broker has not yet learned of the upgrade.
-    if (reply.status() >= 500 || reply.errorCode() == LEVEL_TOO_LOW)
+    if (reply.status() >= 500)
       return Fate.NOT_WRITTEN;
     return fate(reply.errorCode(), reply.status(), "");
   }

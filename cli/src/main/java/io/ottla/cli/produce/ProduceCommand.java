@@ -1,7 +1,6 @@
 package io.ottla.cli.produce;
 
 import io.ottla.cli.client.ClusterClient;
-import io.ottla.cli.client.QueueClient;
 import io.ottla.cli.client.Topics;
 import io.ottla.cli.command.ClientCommand;
 import io.ottla.cli.command.Durations;
@@ -39,9 +38,9 @@ import picocli.CommandLine.Parameters;
         "If the start of the input is invalid or ambiguous, the command fails before it writes anything. Every "
             + "request has an Idempotency-Key, so the command retries it at any broker without writing a record twice.",
         "",
-        "Idempotency keys require --acks all and metadata level 3. Without them, the command retries only records "
-            + "that were definitely not written. If a response is lost, it exits with code 7 and reports the affected "
-            + "lines; --retry-unknown retries them instead.",
+        "Idempotency keys require --acks all. Without them, the command retries only records that were definitely not "
+            + "written. If a response is lost, it exits with code 7 and reports the affected lines; --retry-unknown "
+            + "retries them instead.",
         "",
         "Exit codes: 0 all records written, 1 rejected, 2 usage error, 3 topic not found, 5 access denied, 6 not "
             + "written because no server was available, 7 outcome unknown, 8 written except for rejected lines."})
@@ -136,19 +135,7 @@ public final class ProduceCommand extends ClientCommand {
     UnaryOperator<InputRecord> overlay = records.overlay(input);
     ClusterClient client = client();
     Topics.ProduceTarget target = new Topics(client).produceTarget(topic);
-    if (delay.isPositive())
-      requireDelays(client, target);
     return new ProduceRun(console(), client, request, target, schemas.encoding(client, topic, target), overlay).run();
-  }
-
-  /** Fails unless every broker supports delays, because an older broker would write the records without them. */
-  private static void requireDelays(ClusterClient client, Topics.ProduceTarget target) {
-    // Idempotency keys and queues require the same metadata level, which no older broker can join.
-    if (!target.supportsKeys()) {
-      throw new CommandFailure(ExitCode.CONFLICT, "--delay requires metadata level 3; nothing was written",
-          "upgrade all nodes, then run `ottla features upgrade`");
-    }
-    new QueueClient(client, QueueClient.Kind.QUEUE).requireSupport();
   }
 
   private @Nullable Charset charset() {

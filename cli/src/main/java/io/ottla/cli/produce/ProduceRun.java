@@ -59,7 +59,7 @@ public final class ProduceRun {
     this.request = request;
     this.encoding = encoding;
     // A key would raise the acknowledgment level to all, which the user has not asked for.
-    this.usesKeys = target.supportsKeys() && (request.acks().equals("all") || request.acks().equals("-1"));
+    this.usesKeys = request.acks().equals("all") || request.acks().equals("-1");
     if (usesKeys)
       client.refreshBrokers();
     // If all records go to one partition, keep only one batch in flight to preserve their total order.

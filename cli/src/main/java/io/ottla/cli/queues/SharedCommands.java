@@ -24,21 +24,6 @@ final class SharedCommands {
   private SharedCommands() {
   }
 
-  /**
-   * Removes each field that requests only its default and that the description lacks, because a broker of an earlier
-   * version rejects the field.
-   */
-  private static void omitUnknownDefaults(ObjectNode body, JsonNode description) {
-    for (String field : QueueClient.DELIVERY_SETTINGS) {
-      JsonNode value = body.path(field);
-      boolean isDefault = field.equals(QueueClient.ORDERING) ? value.asText().equals("none") : value.isNull();
-      if (isDefault && !description.has(field))
-        body.remove(field);
-    }
-    if (body.path("headers").isEmpty() && !description.has("header_names"))
-      body.remove("headers");
-  }
-
   /** A command for one queue or subscription. */
   abstract static class Named extends ClientCommand {
     final Kind kind;
@@ -99,7 +84,6 @@ final class SharedCommands {
     public final Integer call() {
       ObjectNode body = Json.object().put("topic", topic).put("start", start);
       addSettings(body);
-      omitUnknownDefaults(body, Json.object());
       QueueClient queues = queues();
       // The request that creates a queue would also replace the settings of an existing one.
       Optional<JsonNode> existing = queues.find(address());
@@ -217,7 +201,6 @@ final class SharedCommands {
       JsonNode current = queues.describe(address());
       ObjectNode body = current.<ObjectNode>deepCopy().retain("topic", "start").setAll(kind.settings(current));
       reconcile(body, changes);
-      omitUnknownDefaults(changes, current);
       QueueClient.Stored stored = queues.put(address(), body.setAll(changes));
       requireReplaced(stored);
       console().print(json ? Json.compact(stored.description()) : "altered " + subject());
@@ -240,7 +223,7 @@ final class SharedCommands {
       requireReplaced(stored);
       if (!stored.description().hasNonNull("owner")) {
         throw new CommandFailure(ExitCode.CONFLICT, subject() + " still has no owner",
-            "owners require authentication and metadata level 4; see `ottla features upgrade`");
+            "owners require authentication");
       }
       console().print(subject() + " is now owned by " + QueueReport.printable(stored.description().path("owner")));
       return ExitCode.OK;

@@ -21,7 +21,7 @@ public final class FeaturesCommand extends ClientCommand {
 
   @Override
   public Integer call() {
-    JsonNode feature = client().list("/features").path(0);
+    JsonNode feature = server.clientForUpgrade(context()).list("/features").path(0);
     if (json) {
       ObjectNode result = Json.object();
       result.set("level", feature.path("level"));
@@ -48,7 +48,7 @@ public final class FeaturesCommand extends ClientCommand {
           description = "Default: the latest level that the server supports.") @Nullable Integer level,
       @Option(names = "--dry-run", description = "Only check whether all nodes support the level.") boolean dryRun) {
     ObjectNode body = Json.object().put("validate_only", dryRun).put("level", level);
-    JsonNode feature = servers.client(context()).change("POST", "/features:upgrade", body).json();
+    JsonNode feature = servers.clientForUpgrade(context()).change("POST", "/features:upgrade", body).json();
     console().print(feature.path("name").asText() + (dryRun ? " could be raised to " : " is ")
         + feature.path("level").asText());
   }

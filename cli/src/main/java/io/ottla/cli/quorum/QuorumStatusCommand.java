@@ -98,7 +98,7 @@ public final class QuorumStatusCommand extends BaseCommand implements Callable<I
     };
   }
 
-  /** Returns the progress of an unfinished quorum recovery, by active controller. Older versions respond with 404. */
+  /** Returns the progress of an unfinished quorum recovery, by active controller. */
   private static Map<URI, JsonNode> recoveries(HttpTransport transport, List<StatusResponse> responses)
       throws InterruptedException {
     Map<URI, JsonNode> recoveries = new LinkedHashMap<>();

@@ -86,7 +86,6 @@ final class ImportCommand extends ClientCommand {
     if (every != null) {
       return repeat(url, source, target, every);
     }
-    target.requireLevel("nothing was imported");
     Round round = importOnce(url, source, target, console()::printErr);
     round.problems().forEach(problem -> console().printErr("ottla: " + problem));
     print(round);
@@ -109,9 +108,6 @@ final class ImportCommand extends ClientCommand {
     while (true) {
       List<String> messages = new ArrayList<>();
       try {
-        if (!hasSucceeded) {
-          target.requireLevel("nothing was imported");
-        }
         if (denied && (tokenFile != null || passwordFile != null)) {
           source = source(url); // the secret may have been rotated
         }

@@ -177,7 +177,7 @@ public final class SchemasCommand extends CommandGroup {
       }
       Registry registry = registry();
       Reply reply = registry.write("DELETE", path + "?permanent=" + permanent, "");
-      if (NOT_SOFT_DELETED.contains(reply.errorCode()) && registry.exists()) {
+      if (NOT_SOFT_DELETED.contains(reply.errorCode())) {
         throw new CommandFailure(ExitCode.CONFLICT, reply.errorMessage(), "first run the command without --permanent");
       }
       JsonNode deleted = registry.checked(reply);

@@ -22,11 +22,7 @@ final class DependentQueues {
     List<String> stopped = new ArrayList<>();
     try {
       for (QueueClient.Kind kind : QueueClient.Kind.values()) {
-        Reply reply = client.read("/" + kind.plural(), ClusterClient.JSON);
-        if (reply.status() == 404) {
-          return ""; // the broker's version has no queues
-        }
-        for (JsonNode queue : ClusterClient.checked(reply).json().path(kind.plural())) {
+        for (JsonNode queue : new QueueClient(client, kind).list()) {
           String name = kind.label() + " " + QueueAddress.printable(queue.path("name").asText());
           if (topic.equals(queue.path("topic").textValue())) {
             deleted.add(name);

@@ -9,7 +9,6 @@ import io.ottla.cli.terminal.ExitCode;
 /** A client of the REST endpoints that list, describe and abort transactions. */
 final class TransactionClient {
   private static final String PATH = "/transactions";
-  private static final int UNKNOWN_ID_CODE = 40414;
 
   private final ClusterClient client;
 
@@ -19,10 +18,6 @@ final class TransactionClient {
 
   JsonNode list(boolean all, int limit) {
     Reply reply = client.read(PATH + "?all=" + all + "&limit=" + limit, ClusterClient.JSON);
-    if (reply.status() == 404) {
-      throw new CommandFailure(ExitCode.CONFLICT, reply.server() + " does not support transactions",
-          "upgrade all nodes, then run `ottla features upgrade`");
-    }
     return ClusterClient.checked(reply).json();
   }
 
@@ -43,13 +38,9 @@ final class TransactionClient {
     return PATH + "/" + (id.matches("\\.\\.?") ? id.replace(".", "%2E") : ClusterClient.segment(id));
   }
 
-  private JsonNode checked(String id, Reply reply) {
+  private static JsonNode checked(String id, Reply reply) {
     if (reply.status() != 404) {
       return ClusterClient.checked(reply).json();
-    }
-    // Both an older broker and a listener with the strimzi dialect return a 404 without the specific code.
-    if (reply.errorCode() != UNKNOWN_ID_CODE) {
-      list(false, 1);
     }
     throw new CommandFailure(ExitCode.NOT_FOUND, "transactional ID " + id + " does not exist",
         "`ottla transactions list --all` shows the existing IDs");

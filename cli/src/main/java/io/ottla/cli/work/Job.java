@@ -151,31 +151,23 @@ final class Job {
         + delivery.count());
     delay.filter(Duration::isPositive)
         .ifPresent(wait -> report("the next delivery is in " + Durations.format(wait.toMillis())));
-    reportIfDead(kills);
+    dead = kills;
+    if (dead)
+      report("the record is dead");
     return how == Settlement.REJECT ? Outcome.REJECTED : Outcome.RELEASED;
   }
 
   private Outcome giveBack(Duration delay) throws InterruptedException {
-    LeaseClient.Returned result;
+    boolean released;
     try {
-      result = leases.giveBack(delivery, delay, lease);
+      released = leases.giveBack(delivery, delay, lease);
     } catch (LeaseClient.RetriesExhausted e) {
       report("the release is not confirmed, so delivery " + delivery.count() + " may count: " + e.text());
       return Outcome.UNKNOWN;
     }
-    report(switch (result) {
-      case UNCOUNTED -> "released unprocessed; delivery " + delivery.count() + " does not count";
-      case COUNTED -> "released unprocessed; this version of the broker counts delivery " + delivery.count();
-      case LOST -> "the lease is lost, and another worker may process the record";
-    });
-    reportIfDead(result == LeaseClient.Returned.COUNTED && leases.policy().isLast(delivery));
-    return result == LeaseClient.Returned.LOST ? Outcome.LOST : Outcome.RELEASED;
-  }
-
-  private void reportIfDead(boolean isDead) {
-    dead = isDead;
-    if (isDead)
-      report("the record is dead");
+    report(released ? "released unprocessed; delivery " + delivery.count() + " does not count"
+        : "the lease is lost, and another worker may process the record");
+    return released ? Outcome.RELEASED : Outcome.LOST;
   }
 
   private void report(String message) {

@@ -33,7 +33,6 @@ final class LeaseClient {
   private static final long FIRST_BACKOFF_MS = 50;
   private static final int MAX_DOUBLINGS = 4;
   private static final Duration POLICY_MAX_AGE = Duration.ofSeconds(1);
-  private static final int UNSUPPORTED_LEVEL_CODE = 40_901;
   private final ClusterClient client;
   private final QueueAddress queue;
   private final Duration retryFor;
@@ -50,13 +49,6 @@ final class LeaseClient {
     ACK,
     RELEASE,
     REJECT
-  }
-
-  enum Returned {
-    UNCOUNTED,
-    /** The broker's version has only ordinary releases. */
-    COUNTED,
-    LOST
   }
 
   /** @param afterUnknown whether an earlier attempt may have taken effect */
@@ -153,29 +145,14 @@ final class LeaseClient {
     delay.ifPresent(wait -> body.put("delay_ms", wait.toMillis()));
     if (how != Settlement.ACK)
       body.put("reason", "The command exited with code " + exitCode + ".");
-    Response response = send(how.name().toLowerCase(Locale.ROOT), body, lease, false);
-    if (how != Settlement.RELEASE)
-      return isHeld(response.reply());
-    if (isUnsupported(response))
-      response = send("release", body.remove(List.of("reason")), lease, response.afterUnknown());
-    return isReleased(response);
+    Response response = send(how.name().toLowerCase(Locale.ROOT), body, lease);
+    return how == Settlement.RELEASE ? isReleased(response) : isHeld(response.reply());
   }
 
-  /** Returns a record that was not processed, without using a delivery if the broker supports that. */
-  Returned giveBack(Delivery delivery, Duration delay, Duration lease) throws InterruptedException {
-    ObjectNode uncounted = receipts(delivery).put("count_delivery", false);
-    Response response = send("release", uncounted.deepCopy().put("delay_ms", delay.toMillis()), lease, false);
-    if (response.reply().errorCode() == UNSUPPORTED_LEVEL_CODE)
-      response = send("release", uncounted, lease, response.afterUnknown());
-    if (!isUnsupported(response))
-      return isReleased(response) ? Returned.UNCOUNTED : Returned.LOST;
-    response = send("release", receipts(delivery).put("delay_ms", delay.toMillis()), lease, response.afterUnknown());
-    return isReleased(response) ? Returned.COUNTED : Returned.LOST;
-  }
-
-  /** A broker of an earlier version rejects the fields that it does not know. */
-  private static boolean isUnsupported(Response response) {
-    return response.reply().status() == 400;
+  /** Releases a record that was not processed, without counting its delivery. Returns false if the lease is lost. */
+  boolean giveBack(Delivery delivery, Duration delay, Duration lease) throws InterruptedException {
+    ObjectNode body = receipts(delivery).put("count_delivery", false).put("delay_ms", delay.toMillis());
+    return isReleased(send("release", body, lease));
   }
 
   /** A release invalidates its receipt, so the retry of a successful release also finds the lease lost. */
@@ -208,7 +185,7 @@ final class LeaseClient {
 
   /** Returns a description, and reports it if the queue has been paused since the previous one. */
   private JsonNode described(Reply reply) {
-    JsonNode description = new QueueClient(client, Kind.QUEUE).described(queue, reply);
+    JsonNode description = checked(reply);
     boolean isPaused = description.path("paused").asBoolean();
     if (!paused.getAndSet(isPaused) && isPaused)
       warnings.accept(queue.title() + " is paused, and delivers no record until `" + queue.command("resume") + "`");
@@ -219,10 +196,8 @@ final class LeaseClient {
     return new QueueClient(client, Kind.QUEUE).checked(queue, reply).json();
   }
 
-  private Response send(String action, ObjectNode body, Duration lease, boolean afterUnknown)
-      throws InterruptedException {
-    Response response = send(post(action, Json.compact(body)), firstAttempt(lease), retryFor);
-    return new Response(response.reply(), afterUnknown || response.afterUnknown());
+  private Response send(String action, ObjectNode body, Duration lease) throws InterruptedException {
+    return send(post(action, Json.compact(body)), firstAttempt(lease), retryFor);
   }
 
   /** @param firstTimeout the timeout of the first attempt, which later attempts double up to the client's timeout */

@@ -114,16 +114,6 @@ class RestoredSettingsTest {
   }
 
   @Test
-  void anExclusionFromBalancingIsRestoredOnlyIfTheTargetHasTheSetting() {
-    Map<String, String> stored = Map.of("replica.balance.enable", "false");
-    assertThat(settings(stored, 1).atCreation(false)).doesNotContainKey("replica.balance.enable");
-    assertThat(settings(stored, 1).keepInheritedValues(Map.of(), described)).isEmpty();
-
-    targetDefault("replica.balance.enable", "replica.balance.enable", "true", "true");
-    assertThat(settings(stored, 1).keepInheritedValues(Map.of(), described)).isEqualTo(stored);
-  }
-
-  @Test
   void anInheritedValueBecomesATopicSettingOnlyIfTheTargetWouldChangeIt() {
     targetDefault("retention.ms", "log.retention.ms", "604800000", "604800000");
     targetDefault("retention.bytes", "log.retention.bytes", "1", "-1");

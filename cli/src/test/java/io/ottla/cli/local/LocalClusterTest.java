@@ -164,7 +164,7 @@ class LocalClusterTest {
   }
 
   @Test
-  void upAssignsKafkaPortsToARunningClusterOfAnEarlierReleaseAndARestartOpensThem() throws Exception {
+  void upAssignsKafkaPortsToARunningClusterThatHasNoneAndARestartOpensThem() throws Exception {
     startAll();
     Outcome up = new Cli(root).run("up", "--data-dir", root.toString());
     assertThat(up.exitCode()).isZero();

@@ -47,12 +47,12 @@ class ProduceRetriesTest {
 
   @BeforeEach
   void clusterSupportsKeys() {
-    topic("3", "{}");
+    topic("{}");
   }
 
-  private static void topic(String level, String configs) {
-    ResponseDefinitionBuilder topic = json(200, "{'partitions':[{'partition':0}],'configs':" + configs + "}");
-    SERVER.stubFor(get("/topics/t").willReturn(level.isEmpty() ? topic : topic.withHeader("Metadata-Level", level)));
+  private static void topic(String configs) {
+    SERVER.stubFor(get("/topics/t").willReturn(
+        json(200, "{'partitions':[{'partition':0}],'configs':" + configs + "}").withHeader("Metadata-Level", "5")));
   }
 
   private static ResponseDefinitionBuilder json(int status, String body) {
@@ -138,7 +138,6 @@ class ProduceRetriesTest {
   @CsvSource(delimiter = '|', quoteCharacter = '`', textBlock = """
       409 | {'error_code':40910,'message':'in use','outcome':'unknown'}
       409 | {'error_code':409,'message':'in use, in the strimzi dialect','outcome':'unknown'}
-      409 | {'error_code':40901,'message':'stale metadata','outcome':'refused'}
       429 | {'error_code':42901,'message':'quota','outcome':'refused'}
       502 | <html>bad gateway</html>
       200 | <html>a proxy</html>
@@ -221,7 +220,7 @@ class ProduceRetriesTest {
 
   @Test
   void aRequestIsNotRetriedAfterTheTopicMayHaveForgottenItsKey() {
-    topic("3", "{'idempotency.window.ms':'10'}");
+    topic("{'idempotency.window.ms':'10'}");
     responses(LOST, results(at(0)));
     Outcome outcome = produce("a\n");
     assertThat(outcome.exitCode()).isEqualTo(ExitCode.UNKNOWN_OUTCOME);
@@ -267,7 +266,7 @@ class ProduceRetriesTest {
 
   @Test
   void aRequestIsNotRetriedAfterOtherRequestsMayHaveEvictedItsKey() throws InterruptedException {
-    topic("3", "{'idempotency.max.keys':'1'}");
+    topic("{'idempotency.max.keys':'1'}");
     responses(results(at(0), TIMED_OUT));
     ClusterClient cluster = new ClusterClient(List.of(URI.create(SERVER.baseUrl())), Duration.ofSeconds(30));
     ProduceTarget target = new Topics(cluster).produceTarget("t");
@@ -292,9 +291,8 @@ class ProduceRetriesTest {
   }
 
   @ParameterizedTest
-  @CsvSource({"'', all", "2, all", "high, all", "3, 1", "3, 0"})
-  void withoutSupportOrWithWeakerAcksThereIsNoKeyAndNoRetry(String level, String acks) {
-    topic(level, "{}");
+  @CsvSource({"1", "0"})
+  void withWeakerAcksThereIsNoKeyAndNoRetry(String acks) {
     responses(LOST, results(at(0)));
     Outcome outcome = produce("a\n", "--acks", acks);
     assertThat(outcome.exitCode()).isEqualTo(ExitCode.UNKNOWN_OUTCOME);
