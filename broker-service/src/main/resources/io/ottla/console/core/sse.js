@@ -14,17 +14,15 @@ import { request } from './api.js';
  * @param {string} target
  * @param {AbortSignal} signal
  * @param {string} [lastEventId]
- * @param {(response: Response) => void} [check] may throw an Error to reject the stream
  * @returns {AsyncGenerator<ServerEvent[]>} the first array is empty and shows that the stream is open
  */
-export async function* serverEvents(target, signal, lastEventId, check) {
+export async function* serverEvents(target, signal, lastEventId) {
   const headers = { Accept: 'text/event-stream', ...(lastEventId ? { 'Last-Event-ID': lastEventId } : {}) };
   const response = await request({ method: 'GET', path: target, headers }, signal);
   const reader = /** @type {NonNullable<Response['body']>} */ (response.body)
     .pipeThrough(new TextDecoderStream())
     .getReader();
   try {
-    check?.(response);
     yield [];
     let rest = '';
     for (let chunk = await reader.read(); !chunk.done; chunk = await reader.read()) {

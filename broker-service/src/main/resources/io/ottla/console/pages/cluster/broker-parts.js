@@ -24,10 +24,10 @@ import { bar } from './bar.js';
  * @property {number | null} disk_usable_bytes
  * @property {number | null} heap_used_bytes
  * @property {number | null} heap_max_bytes
- * @property {number | null} [kept_logs] absent in the response of an older broker
- * @property {string | null} [version]
- * @property {string | null} [degraded_reason]
- * @property {Record<string, string>} [kafka_listeners]
+ * @property {number | null} kept_logs
+ * @property {string | null} version
+ * @property {string | null} degraded_reason
+ * @property {Record<string, string>} kafka_listeners
  */
 
 export const KEPT_LOGS =

@@ -173,7 +173,7 @@ export default class BrokerPage extends Page {
           'Registration',
           facts([
             ['Address', address(broker)],
-            ['Kafka address', Object.values(broker.kafka_listeners ?? {}).join(', ') || '–'],
+            ['Kafka address', Object.values(broker.kafka_listeners).join(', ') || '–'],
             ['Version', broker.version ?? '–'],
             ['Rack', visible(broker.rack ?? 'None')],
             ['Broker epoch', html`<a href="quorum/log?from=${broker.epoch}">${count(broker.epoch)}</a>`],

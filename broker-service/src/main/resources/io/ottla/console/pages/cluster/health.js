@@ -17,7 +17,10 @@ import { WITHOUT_LEADER } from './quorum-parts.js';
  * @property {number} offline
  * @property {number} brokers_in_service
  * @property {number} brokers_fenced
- * @property {boolean} [recovery_in_progress] absent in the response of an older broker
+ * @property {boolean} recovery_in_progress
+ * @property {string} version
+ * @property {number} metadata_level
+ * @property {Record<string, string>} kafka_listeners
  *
  * @typedef {{tone: 'bad' | 'warn', text: string, href?: string, detail?: string}} Problem
  */
@@ -65,7 +68,7 @@ function problemsOf(
       href: 'partitions?problem=offline',
       detail: 'Reads and writes fail until a leader is elected.',
     },
-    recovery_in_progress === true && {
+    recovery_in_progress && {
       tone: 'bad',
       text: 'A quorum recovery is unfinished.',
       detail:

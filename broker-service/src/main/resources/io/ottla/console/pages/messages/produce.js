@@ -21,7 +21,6 @@ import { readRecord, sourceOf } from './source.js';
  * @typedef {{partition: number, offset: number, error_code: number | null, error: string | null}} Result
  */
 
-const IDEMPOTENCY_METADATA_LEVEL = 3;
 /** The curl command reads a longer body from a file. */
 const MAX_INLINE_BODY = 16 * 1024;
 const MAX_LINKS = 10;
@@ -78,14 +77,11 @@ export default class ProducePage extends TopicPage {
     { key: () => this.param('like') },
   );
 
-  /** Whether the cluster has idempotency keys, and which of `key` and `value` the topic encodes with a schema. */
-  #features = new Query(this, async (signal) => {
+  /** Which of `key` and `value` the topic encodes with a schema. */
+  #typedParts = new Query(this, async (signal) => {
     const { headers, body } = await request({ method: 'GET', path: path`/topics/${this.topic}` }, signal);
     await body?.cancel();
-    return {
-      idempotent: Number(headers.get('Metadata-Level')) >= IDEMPOTENCY_METADATA_LEVEL,
-      typed: headers.get('Typed-Parts')?.split(',') ?? [],
-    };
+    return headers.get('Typed-Parts')?.split(',') ?? [];
   });
 
   #edited() {
@@ -96,13 +92,11 @@ export default class ProducePage extends TopicPage {
 
   /** @param {Draft} draft */
   #call(draft) {
-    const { type, query, body } = toRequest(draft, this.#features.value?.typed);
-    /** @type {Record<string, string>} */
-    const key = this.#features.value?.idempotent ? { 'Idempotency-Key': this.#idempotencyKey } : {};
+    const { type, query, body } = toRequest(draft, this.#typedParts.value);
     return {
       method: 'POST',
       path: path`/topics/${this.topic}` + query,
-      headers: { 'Content-Type': type, ...key },
+      headers: { 'Content-Type': type, 'Idempotency-Key': this.#idempotencyKey },
       body,
     };
   }
@@ -240,7 +234,7 @@ export default class ProducePage extends TopicPage {
     }
     try {
       const key = keyOf(draft);
-      if (key !== null && draft.key.encoding === 'text' && this.#features.value?.typed.includes('key')) {
+      if (key !== null && draft.key.encoding === 'text' && this.#typedParts.value?.includes('key')) {
         return 'The encoded key selects one.';
       }
       return key === null
@@ -292,9 +286,8 @@ export default class ProducePage extends TopicPage {
     const cause = this.#error instanceof ApiError ? this.#error.body.offsets?.[0] : undefined;
     const error = cause?.error ? new ApiError(0, cause.error, cause) : this.#error;
     const inDoubt = failed.length > 0 || (error instanceof ApiError && error.unknown);
-    const advice = this.#features.value?.idempotent
-      ? 'Records may have been written. If you produce again without changing the form, no record is written twice.'
-      : 'Records may have been written. Check the topic before you produce again.';
+    const advice =
+      'Records may have been written. If you produce again without changing the form, no record is written twice.';
     return html`<div role="status">${written.length > 0 ? callout('ok', success) : nothing}</div>
       ${failed.length > 0 ? failure(new Error(`${plural(failed.length, 'record')} failed. ${failed[0].error}`)) : nothing}
       ${error ? failure(error) : nothing} ${inDoubt ? callout('warn', advice) : nothing}`;
@@ -308,12 +301,8 @@ export default class ProducePage extends TopicPage {
       const save = () => download('request.json', [call.body]);
       return html`${command(curl(inline ? call : { ...call, body: new File([], 'request.json') }))}
       ${inline ? nothing : html`<div><button type="button" @click=${save}>Download request.json</button></div>`}
-      ${
-        this.#features.value?.idempotent
-          ? html`<p class="muted">With the same <code>Idempotency-Key</code>, a repeated request writes nothing. Change
-              this header to produce the records again.</p>`
-          : nothing
-      }`;
+      <p class="muted">With the same <code>Idempotency-Key</code>, a repeated request writes nothing. Change this header
+        to produce the records again.</p>`;
     } catch (error) {
       return html`<p class="muted">${/** @type {Error} */ (error).message}</p>`;
     }
@@ -340,7 +329,7 @@ export default class ProducePage extends TopicPage {
   }
 
   render() {
-    const known = () => loaded(this.#features, () => loaded(this.#draft, (draft) => this.#form(draft)));
+    const known = () => loaded(this.#typedParts, () => loaded(this.#draft, (draft) => this.#form(draft)));
     return this.frame('produce', ifPermitted(this, 'write', known));
   }
 }

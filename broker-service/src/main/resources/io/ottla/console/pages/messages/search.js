@@ -129,8 +129,6 @@ export class Search {
         const data = JSON.parse(text);
         if (type === 'failure') {
           throw new ApiError(Number(String(data.error_code).slice(0, 3)), data.message, data);
-        } else if (type === 'progress' && !data.order) {
-          throw new Error('The broker runs an earlier version, which does not support this search.');
         } else if (type === 'hit' && !known.has(recordId(data))) {
           this.rows.push(toRow(data, this.#request.source.layout));
         } else if (type === 'progress' || type === 'done') {

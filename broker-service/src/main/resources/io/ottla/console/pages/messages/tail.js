@@ -20,13 +20,6 @@ function isPermanent(error) {
   return error instanceof ApiError && !TEMPORARY_STATUSES.includes(error.status);
 }
 
-/** @param {Response} response of a broker, which ignores the filter if it runs an earlier version */
-function requireFiltered(response) {
-  if (!response.headers.has('Filter-Applied')) {
-    throw new Error('The broker does not support filtered tails.');
-  }
-}
-
 /**
  * A live tail that starts with the latest records or, with a filter, at the end. A pause closes the connection, so that
  * nothing accumulates. After a pause or a lost connection, the tail resumes at its last event id, and neither misses
@@ -177,12 +170,7 @@ export class Tail {
     try {
       publish();
       const target = this.path({ format: 'binary', decode: 'true' });
-      for await (const events of serverEvents(
-        target,
-        signal,
-        this.#window.lastId,
-        this.isFiltered ? requireFiltered : undefined,
-      )) {
+      for await (const events of serverEvents(target, signal, this.#window.lastId)) {
         signal.throwIfAborted();
         events.forEach((event) => this.#handle(event));
       }

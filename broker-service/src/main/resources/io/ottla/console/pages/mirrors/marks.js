@@ -14,7 +14,7 @@ let marks = new Map();
 
 /** @param {AbortSignal} signal */
 async function load(signal) {
-  // The marks are optional: a broker may be too old for mirrors, or the user may have lost the permission.
+  // The marks are optional: the user may have lost the permission.
   /** @type {{mirrors: import('./mirror.js').Mirror[]}} */
   const { mirrors } = await get('/mirrors', signal).catch(() => ({ mirrors: [] }));
   signal.throwIfAborted();

@@ -1,5 +1,5 @@
 import { html, nothing } from 'lit';
-import { ApiError, get, path } from '../../core/api.js';
+import { get, path } from '../../core/api.js';
 import { count } from '../../core/format.js';
 import { Query } from '../../core/query.js';
 import { withQuery } from '../../core/router.js';
@@ -10,7 +10,6 @@ import { HIDDEN_TOPIC, pathOf } from './kinds.js';
 
 const PAGE_SIZE = 50;
 const POLL_MS = 2000;
-const UNSUPPORTED_LEVEL_CODE = 40_901;
 /** The broker scans a limited number of records for each response, which can therefore be empty. */
 const REQUESTS_PER_PAGE = 5;
 
@@ -142,10 +141,6 @@ export class HeldRecords {
 
   /** @param {Queue} queue */
   render(queue) {
-    const { error } = this.#found;
-    if (error instanceof ApiError && error.code === UNSUPPORTED_LEVEL_CODE) {
-      return html`<p class="muted">${error.message}</p>`;
-    }
     return loaded(this.#found, (found) => found && this.#list(queue, found));
   }
 }
