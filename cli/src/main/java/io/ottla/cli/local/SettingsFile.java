@@ -2,7 +2,7 @@ package io.ottla.cli.local;
 
 import io.ottla.cli.terminal.CommandFailure;
 import io.ottla.cli.terminal.ExitCode;
-import io.ottla.formats.text.TextEncoding;
+import io.ottla.formats.text.TextDecoder;
 import java.io.IOException;
 import java.io.StringReader;
 import java.nio.charset.StandardCharsets;
@@ -13,7 +13,6 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
-import java.util.Optional;
 import java.util.Properties;
 import java.util.Set;
 import java.util.regex.Matcher;
@@ -63,9 +62,8 @@ public final class SettingsFile {
   /** Without a byte order mark, a node reads ISO 8859-1, and would silently garble a path that is in UTF-8. */
   private static String text(Path path) throws IOException {
     byte[] bytes = Files.readAllBytes(path);
-    Optional<String> marked = TextEncoding.decodeIfMarked(bytes);
-    if (marked.isPresent())
-      return marked.get();
+    if (TextDecoder.hasMark(bytes))
+      return TextDecoder.decode(bytes, null);
     String text = new String(bytes, StandardCharsets.ISO_8859_1);
     List<String> lines = text.lines().map(String::strip).toList();
     for (int i = 0; i < lines.size(); i++) {

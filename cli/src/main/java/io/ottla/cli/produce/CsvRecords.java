@@ -61,8 +61,8 @@ final class CsvRecords implements RecordSource {
         requireData(names, row);
       return toRecord(names, row);
     } catch (CsvRows.BadRow e) {
-      throw header == null ? BadLine.fatal(e.line(), "" + e.getMessage(), "")
-          : new BadLine(e.line(), "" + e.getMessage());
+      throw header == null ? BadLine.fatal(e.line(), "" + e.getMessage(), e.remedy())
+          : new BadLine(e.line(), "" + e.getMessage(), e.remedy());
     }
   }
 

@@ -5,6 +5,8 @@ import de.siegmar.fastcsv.reader.CsvParseException;
 import de.siegmar.fastcsv.reader.CsvReader;
 import de.siegmar.fastcsv.reader.FieldMismatchStrategy;
 import io.ottla.formats.text.Lines;
+import io.ottla.formats.text.TextDecoder;
+import io.ottla.formats.text.UnreadableText;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.Reader;
@@ -23,9 +25,12 @@ final class CsvRows {
   private static final int MAX_ROW_BYTES = 64 << 20;
 
   private final Lines lines;
+  private final TextDecoder decoder;
   private final char separator;
   private final boolean blankAfterSeparator;
   private @Nullable Iterator<Row> parser;
+  /** The first invalid line of the current row. It is reported at the end of the row, so that no part is left. */
+  private @Nullable UnreadableText invalid;
 
   /**
    * @param line the 1-based number of the line on which the row starts
@@ -39,10 +44,20 @@ final class CsvRows {
   static final class BadRow extends IOException {
     private static final long serialVersionUID = 1L;
     private final long line;
+    private final String remedy;
 
     BadRow(long line, String reason) {
+      this(line, reason, "");
+    }
+
+    BadRow(long line, String reason, String remedy) {
       super(reason);
       this.line = line;
+      this.remedy = remedy;
+    }
+
+    String remedy() {
+      return remedy;
     }
 
     long line() {
@@ -50,9 +65,13 @@ final class CsvRows {
     }
   }
 
-  /** @param blankAfterSeparator whether one space after a separator is part of the separator */
-  CsvRows(InputStream in, char separator, boolean blankAfterSeparator) {
+  /**
+   * @param decoder the decoder that produced the stream
+   * @param blankAfterSeparator whether one space after a separator is part of the separator
+   */
+  CsvRows(InputStream in, TextDecoder decoder, char separator, boolean blankAfterSeparator) {
     this.lines = new Lines(in, true);
+    this.decoder = decoder;
     this.separator = separator;
     this.blankAfterSeparator = blankAfterSeparator;
   }
@@ -69,7 +88,10 @@ final class CsvRows {
           .maxBufferSize(MAX_ROW_BYTES).build(row, row.input).iterator();
     }
     try {
-      return parser.hasNext() ? parser.next() : null;
+      Row row = parser.hasNext() ? parser.next() : null;
+      if (invalid != null)
+        throw new BadRow(invalid.line(), invalid.reason(), "name the input's charset with --encoding");
+      return row;
     } catch (CsvParseException | UncheckedIOException e) {
       parser = null; // Dropping the parser discards the rest of the line.
       for (Throwable cause = e; cause != null; cause = cause.getCause()) {
@@ -124,6 +146,11 @@ final class CsvRows {
       if (bytes > MAX_ROW_BYTES)
         throw inQuotes ? new BadRow(cellLine, "the opening quote of a cell in this line is not closed within 64 MiB")
             : new IOException("the row that starts in line " + rowLine + " is longer than 64 MiB");
+      try {
+        decoder.requireValid(line, lines.lineNumber());
+      } catch (UnreadableText e) {
+        invalid = invalid == null ? e : invalid;
+      }
       text.append(new String(line, StandardCharsets.UTF_8)).append('\n');
       return true;
     }
@@ -137,6 +164,7 @@ final class CsvRows {
     protected void handleBegin(long parserLine) {
       text.setLength(0);
       cells.clear();
+      invalid = null;
       delivered = bytes = cellStart = 0;
       rowLine = cellLine = lines.lineNumber() + 1;
     }

@@ -1,6 +1,7 @@
 package io.ottla.cli.produce;
 
 import io.ottla.cli.produce.CsvRows.Row;
+import io.ottla.formats.text.TextDecoder;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.io.InputStream;
@@ -48,8 +49,8 @@ record CsvStart(char separator, boolean blankAfter) {
     return line.chars().filter(c -> c == wanted).count();
   }
 
-  CsvRows rows(InputStream text) {
-    return new CsvRows(text, separator, blankAfter);
+  CsvRows rows(InputStream text, TextDecoder decoder) {
+    return new CsvRows(text, decoder, separator, blankAfter);
   }
 
   /**
@@ -62,7 +63,7 @@ record CsvStart(char separator, boolean blankAfter) {
     CsvStart start = of(head);
     if (start.blankAfter)
       return;
-    CsvRows rows = start.rows(new ByteArrayInputStream(head));
+    CsvRows rows = start.rows(new ByteArrayInputStream(head), TextDecoder.PLAIN);
     try {
       Row header = rows.next();
       if (header == null || !isHeader(header.cells()))

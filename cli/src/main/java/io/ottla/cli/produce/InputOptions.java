@@ -7,7 +7,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * The user's options for parsing the input. Anything that is not specified is detected from the start of the input.
  *
- * @param encoding the character encoding, or null to detect it
+ * @param encoding the charset of input without a byte order mark, or null for UTF-8
  * @param anyBytes whether lines are sent unchanged, even if they are not valid text
  * @param lineEnds which characters end a line of text
  * @param keyField the dotted JSON path or the CSV column of the key, or an empty string for none

@@ -1,7 +1,7 @@
 package io.ottla.cli.produce;
 
 import io.ottla.formats.text.Lines;
-import io.ottla.formats.text.TextEncoding;
+import io.ottla.formats.text.TextDecoder;
 import io.ottla.formats.text.UnreadableText;
 import java.io.IOException;
 import org.jspecify.annotations.Nullable;
@@ -9,15 +9,15 @@ import org.jspecify.annotations.Nullable;
 /** A line reader that validates UTF-8 and supports pushing back one line. */
 final class LineSource {
   private final Lines lines;
-  private final boolean anyBytes;
+  private final @Nullable TextDecoder decoder;
   private byte @Nullable [] pushedBack;
 
   /**
-   * @param anyBytes whether to accept lines that are not valid UTF-8
+   * @param decoder the decoder that produced the lines, or null to accept any bytes
    */
-  LineSource(Lines lines, boolean anyBytes) {
+  LineSource(Lines lines, @Nullable TextDecoder decoder) {
     this.lines = lines;
-    this.anyBytes = anyBytes;
+    this.decoder = decoder;
   }
 
   /** Returns the next line without its line ending, or null at the end of the input. */
@@ -27,8 +27,8 @@ final class LineSource {
     if (line != null)
       return line;
     line = lines.next();
-    if (line != null && !anyBytes)
-      check(line);
+    if (line != null && decoder != null)
+      check(decoder, line);
     return line;
   }
 
@@ -42,11 +42,11 @@ final class LineSource {
     pushedBack = line;
   }
 
-  private void check(byte[] line) throws BadLine {
+  private void check(TextDecoder decoder, byte[] line) throws BadLine {
     try {
-      TextEncoding.requireUtf8(line, number());
+      decoder.requireValid(line, number());
     } catch (UnreadableText e) {
-      throw new BadLine(number(), e.reason(), ProduceInput.remedy(e));
+      throw new BadLine(number(), e.reason(), ProduceInput.NAME_THE_CHARSET);
     }
   }
 

@@ -8,7 +8,7 @@ import io.ottla.cli.produce.InputOptions.LineEnds;
 import io.ottla.cli.produce.ProduceRun.Request;
 import io.ottla.cli.terminal.CommandFailure;
 import io.ottla.cli.terminal.ExitCode;
-import io.ottla.formats.text.TextEncoding;
+import io.ottla.formats.text.TextDecoder;
 import java.nio.charset.Charset;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -52,7 +52,8 @@ public final class ProduceCommand extends ClientCommand {
           + "strings per row), or record (the output of consume).")
   private InputFormat format = InputFormat.AUTO;
   @Option(names = "--encoding", paramLabel = "NAME", defaultValue = "",
-      description = "The encoding of non-Unicode input, such as windows-1252. binary sends each line unchanged.")
+      description = "The charset of input that is not UTF-8 and has no byte order mark, such as windows-1252 or "
+          + "utf-16le. binary sends each line unchanged.")
   private String encoding = "";
   @Option(names = "--line-ends", paramLabel = "auto|lf|any", defaultValue = "auto",
       description = "With any, a carriage return also ends a line, as on classic Mac OS.")
@@ -140,8 +141,8 @@ public final class ProduceCommand extends ClientCommand {
 
   private @Nullable Charset charset() {
     return encoding.isEmpty() ? null
-        : TextEncoding.named(encoding).orElseThrow(() -> new CommandFailure(ExitCode.USAGE,
+        : TextDecoder.named(encoding).orElseThrow(() -> new CommandFailure(ExitCode.USAGE,
             "unknown encoding: " + encoding,
-            "use an encoding such as utf-8, utf-16, windows-1252 or macroman, or binary to send lines unchanged"));
+            "use an encoding such as utf-8, utf-16le, windows-1252 or macroman, or binary to send lines unchanged"));
   }
 }

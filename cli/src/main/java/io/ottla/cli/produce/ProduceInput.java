@@ -2,10 +2,9 @@ package io.ottla.cli.produce;
 
 import io.ottla.cli.produce.InputOptions.LineEnds;
 import io.ottla.formats.text.Lines;
-import io.ottla.formats.text.TextEncoding;
+import io.ottla.formats.text.TextDecoder;
 import io.ottla.formats.text.UnreadableText;
 import java.io.ByteArrayInputStream;
-import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.InputStream;
 import java.util.Arrays;
@@ -17,6 +16,9 @@ import org.jspecify.annotations.Nullable;
  * invalid or ambiguous, the input is rejected before the first record is sent.
  */
 final class ProduceInput {
+  static final String NAME_THE_CHARSET = "name the input's charset with --encoding, such as windows-1252 or utf-16le, "
+      + "or use --encoding binary to send every line unchanged";
+
   private final InputOptions options;
   private final boolean skipRejected;
   private final Consumer<String> notices;
@@ -35,27 +37,21 @@ final class ProduceInput {
   RecordSource open(InputStream in) throws IOException, InterruptedException, BadLine {
     InputHead start = InputHead.read(in);
     if (options.anyBytes())
-      return source(start.andRest(in), textOr(options.format()), start.bytes(), options.lineEnds() == LineEnds.ANY,
-          notices);
+      return source(start.andRest(in), TextDecoder.PLAIN, textOr(options.format()), start.bytes(),
+          options.lineEnds() == LineEnds.ANY, notices);
     try {
-      TextEncoding encoding = TextEncoding.of(start.bytes(), start.bytes().length, options.encoding());
-      byte[] head = text(encoding, start);
+      TextDecoder decoder = TextDecoder.of(start.bytes(), options.encoding());
+      byte[] head = text(decoder, start);
+      // If nothing names the charset, an invalid line means that the input is in another one, so no line is skipped.
+      if (!skipRejected || (decoder.isPlain() && options.encoding() == null))
+        decoder.requireValid(start.whole() ? head : wholeLines(head), 1);
       InputFormat format = options.format() == InputFormat.AUTO ? recognised(head, start.whole()) : options.format();
       boolean carriageReturnEnds = format != InputFormat.TEXT || carriageReturnEnds(head);
-      validateHead(head, start.whole(), format, carriageReturnEnds);
-      return source(encoding.utf8(start.andRest(in)), format, head, carriageReturnEnds, notices);
+      validateHead(head, start.whole(), decoder, format, carriageReturnEnds);
+      return source(decoder.utf8(start.andRest(in)), decoder, format, head, carriageReturnEnds, notices);
     } catch (UnreadableText e) {
-      throw new BadLine(e.line(), e.reason(), remedy(e));
+      throw new BadLine(e.line(), e.reason(), NAME_THE_CHARSET);
     }
-  }
-
-  /** Returns a suggestion for input that is in an unexpected encoding. */
-  static String remedy(UnreadableText failure) {
-    String likely = failure.likelyEncoding();
-    return likely == null ? "use --encoding binary to send every line unchanged"
-        : "use --encoding " + likely + ", or convert the input with `iconv -f "
-            + likely.replace("x-MacRoman", "MACINTOSH")
-            + " -t UTF-8`";
   }
 
   private static InputFormat textOr(InputFormat format) {
@@ -63,21 +59,18 @@ final class ProduceInput {
   }
 
   /** Decodes the start of the input to UTF-8. If more input follows, an incomplete last line is dropped. */
-  private static byte[] text(TextEncoding encoding, InputHead start) throws IOException {
-    ByteArrayOutputStream text = new ByteArrayOutputStream(start.bytes().length);
-    try (InputStream decoded = encoding.utf8(new ByteArrayInputStream(start.bytes()))) {
-      decoded.transferTo(text);
-    } catch (UnreadableText e) {
-      if (start.whole())
-        throw e;
-      // The prefix may end in the middle of a character. A real encoding error is detected when the stream is read.
-    }
-    byte[] all = text.toByteArray();
-    int end = all.length;
-    while (!start.whole() && end > 0 && all[end - 1] != '\n' && all[end - 1] != '\r') {
+  private static byte[] text(TextDecoder decoder, InputHead start) throws IOException {
+    byte[] all = decoder.utf8(new ByteArrayInputStream(start.bytes())).readAllBytes();
+    byte[] lines = start.whole() ? all : wholeLines(all);
+    return lines.length == 0 ? all : lines;
+  }
+
+  private static byte[] wholeLines(byte[] text) {
+    int end = text.length;
+    while (end > 0 && text[end - 1] != '\n' && text[end - 1] != '\r') {
       end--;
     }
-    return end == 0 ? all : Arrays.copyOf(all, end);
+    return Arrays.copyOf(text, end);
   }
 
   private InputFormat recognised(byte[] head, boolean whole) throws IOException, BadLine {
@@ -123,10 +116,10 @@ final class ProduceInput {
    * Validates {@code head}, the first bytes of the input, by parsing it without sending anything. An error that may be
    * caused by cutting the input there is ignored; if it is genuine, it recurs when the whole input is read.
    */
-  private void validateHead(byte[] head, boolean whole, InputFormat format, boolean carriageReturnEnds)
-      throws IOException, BadLine {
+  private void validateHead(byte[] head, boolean whole, TextDecoder decoder, InputFormat format,
+      boolean carriageReturnEnds) throws IOException, BadLine {
     Attempt attempt = new Attempt(head);
-    RecordSource source = source(attempt, format, head, carriageReturnEnds, _ -> {});
+    RecordSource source = source(attempt, decoder, format, head, carriageReturnEnds, _ -> {});
     while (true) {
       try {
         if (source.next() == null)
@@ -155,12 +148,12 @@ final class ProduceInput {
     }
   }
 
-  private RecordSource source(InputStream text, InputFormat format, byte[] head, boolean carriageReturnEnds,
-      Consumer<String> sourceNotices) {
+  private RecordSource source(InputStream text, TextDecoder decoder, InputFormat format, byte[] head,
+      boolean carriageReturnEnds, Consumer<String> sourceNotices) {
     if (format == InputFormat.CSV)
-      return new CsvRecords(CsvStart.of(head).rows(text), options.keyField(), options.csv(),
+      return new CsvRecords(CsvStart.of(head).rows(text, decoder), options.keyField(), options.csv(),
           options.keys(KeyBytes.JSON), sourceNotices);
-    LineSource lines = new LineSource(new Lines(text, carriageReturnEnds), options.anyBytes());
+    LineSource lines = new LineSource(new Lines(text, carriageReturnEnds), options.anyBytes() ? null : decoder);
     return switch (format) {
       case JSON -> new JsonValues(lines, options.keyField(), options.keys(KeyBytes.JSON));
       case ARRAY -> new JsonElements(lines, options.keyField(), options.keys(KeyBytes.JSON));

@@ -1,6 +1,6 @@
 package io.ottla.cli.security;
 
-import io.ottla.formats.text.TextEncoding;
+import io.ottla.formats.text.TextDecoder;
 import io.ottla.formats.text.UnreadableText;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
@@ -68,7 +68,7 @@ public final class Pem {
 
   private static KeyManager[] keyManagers(Path certificate, Path key) throws IOException, GeneralSecurityException {
     Certificate[] chain = certificates(certificate);
-    Matcher text = KEY.matcher(new String(read(key), StandardCharsets.UTF_8));
+    Matcher text = KEY.matcher(read(key));
     if (!text.find()) {
       throw new IOException(
           key + " has no unencrypted PKCS #8 key; `openssl pkcs8 -topk8 -nocrypt` converts other keys");
@@ -109,7 +109,8 @@ public final class Pem {
   private static Certificate[] certificates(Path file) throws IOException {
     try {
       Certificate[] found = CertificateFactory.getInstance("X.509")
-          .generateCertificates(new ByteArrayInputStream(read(file))).toArray(Certificate[]::new);
+          .generateCertificates(new ByteArrayInputStream(read(file).getBytes(StandardCharsets.ISO_8859_1)))
+          .toArray(Certificate[]::new);
       if (found.length == 0) {
         throw new IOException(file + " has no certificate");
       }
@@ -120,24 +121,22 @@ public final class Pem {
   }
 
   /**
-   * Reads a certificate or key file. PEM text in any Unicode encoding is converted to UTF-8, with each BEGIN and END
-   * marker on its own line. A binary (DER) file is returned unchanged.
+   * Reads a certificate or key file, with each BEGIN marker on its own line. A file without a byte order mark is read
+   * as ISO 8859-1, which preserves the bytes of a binary (DER) file.
    */
-  private static byte[] read(Path file) throws IOException {
-    byte[] bytes;
+  private static String read(Path file) throws IOException {
+    String text;
     try {
-      bytes = Files.readAllBytes(file);
+      text = TextDecoder.decode(Files.readAllBytes(file), StandardCharsets.ISO_8859_1);
     } catch (NoSuchFileException e) {
       throw new IOException(file + " does not exist", e);
-    }
-    try {
-      String text = new String(TextEncoding.utf8(bytes, null), StandardCharsets.UTF_8);
-      return text.contains("-----BEGIN")
-          ? text.replace("----------BEGIN", "-----\n-----BEGIN").getBytes(StandardCharsets.UTF_8)
-          : bytes;
     } catch (UnreadableText e) {
-      return bytes;
+      throw new IOException("cannot read " + file + ": " + e.getMessage(), e);
     }
+    if (text.contains("B\0E\0G\0I\0N")) {
+      throw new IOException(file + " is UTF-16 without a byte order mark; save it as UTF-8");
+    }
+    return text.replace("----------BEGIN", "-----\n-----BEGIN");
   }
 
   private static KeyStore emptyStore() throws IOException, GeneralSecurityException {

@@ -4,10 +4,9 @@ import io.ottla.cli.terminal.CommandFailure;
 import io.ottla.cli.terminal.ExitCode;
 import io.ottla.formats.security.NodeSecret;
 import io.ottla.formats.security.NodeSecrets;
-import io.ottla.formats.text.TextEncoding;
+import io.ottla.formats.text.TextDecoder;
 import io.ottla.formats.text.UnreadableText;
 import java.io.IOException;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
@@ -24,7 +23,7 @@ public final class SecretFile {
   public static String read(Path file) {
     String secret;
     try {
-      secret = new String(TextEncoding.utf8(Files.readAllBytes(file), null), StandardCharsets.UTF_8).stripTrailing();
+      secret = TextDecoder.decode(Files.readAllBytes(file), null).stripTrailing();
     } catch (UnreadableText e) {
       throw notUnicode(file);
     } catch (NoSuchFileException e) {
@@ -56,6 +55,7 @@ public final class SecretFile {
   }
 
   private static CommandFailure notUnicode(Path file) {
-    return new CommandFailure(ExitCode.USAGE, file + " is not text in UTF-8 or UTF-16", "save the file as UTF-8");
+    return new CommandFailure(ExitCode.USAGE, file + " is not text in UTF-8, or in UTF-16 with a byte order mark",
+        "save the file as UTF-8");
   }
 }

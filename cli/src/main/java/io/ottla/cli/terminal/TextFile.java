@@ -1,10 +1,9 @@
 package io.ottla.cli.terminal;
 
-import io.ottla.formats.text.TextEncoding;
+import io.ottla.formats.text.TextDecoder;
 import io.ottla.formats.text.UnreadableText;
 import java.io.IOException;
 import java.io.InputStream;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
@@ -15,7 +14,7 @@ public final class TextFile {
   }
 
   /**
-   * Returns the text of a file in any Unicode encoding, without a byte order mark and with Unix line endings.
+   * Returns the text of a file with Unix line endings. The file is in UTF-8 unless it has a byte order mark.
    *
    * @param source a file, or - for standard input
    * @param limit describes the size limit in the error for a file of more than {@code maxBytes}
@@ -26,9 +25,10 @@ public final class TextFile {
       if (bytes.length > maxBytes) {
         throw new CommandFailure(ExitCode.USAGE, source + " is too large; " + limit);
       }
-      return new String(TextEncoding.utf8(bytes, null), StandardCharsets.UTF_8).replace("\r\n", "\n");
+      return TextDecoder.decode(bytes, null).replace("\r\n", "\n");
     } catch (UnreadableText e) {
-      throw new CommandFailure(ExitCode.USAGE, "cannot read " + source + ": " + e.text(), "save the file as UTF-8");
+      throw new CommandFailure(ExitCode.USAGE, "cannot read " + source + ": " + e.getMessage(),
+          "save the file as UTF-8");
     } catch (NoSuchFileException e) {
       throw new CommandFailure(ExitCode.USAGE, "cannot read " + source + ": the file does not exist");
     } catch (IOException e) {

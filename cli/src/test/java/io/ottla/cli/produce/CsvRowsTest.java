@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.ottla.cli.produce.CsvRows.BadRow;
 import io.ottla.cli.produce.CsvRows.Row;
 import io.ottla.seeds.SeedRange;
+import io.ottla.formats.text.TextDecoder;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.io.InputStream;
@@ -29,7 +30,7 @@ class CsvRowsTest {
       "\u00a0", "\u00ff");
 
   private static List<List<String>> read(String text, char separator) throws IOException {
-    CsvRows rows = new CsvRows(inPieces(text.getBytes(StandardCharsets.UTF_8)), separator, false);
+    CsvRows rows = new CsvRows(inPieces(text.getBytes(StandardCharsets.UTF_8)), TextDecoder.PLAIN, separator, false);
     List<List<String>> read = new ArrayList<>();
     for (Row row = rows.next(); row != null; row = rows.next()) {
       read.add(row.cells());
@@ -86,7 +87,7 @@ class CsvRowsTest {
   @Test
   void readingResumesOnTheLineAfterABadRow() throws IOException {
     byte[] text = "\"a\nb\"c,d\n1, \"2\n3,\"4\" \n5,\"6\n7".getBytes(StandardCharsets.UTF_8);
-    CsvRows rows = new CsvRows(inPieces(text), ',', false);
+    CsvRows rows = new CsvRows(inPieces(text), TextDecoder.PLAIN, ',', false);
 
     assertBadRow(rows, 2, "text after its closing quote");
     assertBadRow(rows, 3, "whitespace before the opening quote");
@@ -111,14 +112,14 @@ class CsvRowsTest {
           }
         });
 
-    assertThat(new CsvRows(pipe, ',', true).next()).isEqualTo(new Row(1, List.of("a", "b\nc", " d")));
+    assertThat(new CsvRows(pipe, TextDecoder.PLAIN, ',', true).next()).isEqualTo(new Row(1, List.of("a", "b\nc", " d")));
   }
 
   @Test
   void anUnclosedQuoteIsRejectedAtTheSizeLimit() {
     byte[] text = ("a,\"" + ("x".repeat(1023) + "\n").repeat(65 << 10)).getBytes(StandardCharsets.UTF_8);
 
-    assertBadRow(new CsvRows(new ByteArrayInputStream(text), ',', false), 1, "not closed within 64 MiB");
+    assertBadRow(new CsvRows(new ByteArrayInputStream(text), TextDecoder.PLAIN, ',', false), 1, "not closed within 64 MiB");
   }
 
   private static void assertBadRow(CsvRows rows, long line, String reason) {

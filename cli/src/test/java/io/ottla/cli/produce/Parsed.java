@@ -19,11 +19,15 @@ record Parsed(List<InputRecord> records, List<String> notes, String error) {
   }
 
   static Parsed of(String input, InputOptions options, boolean skipRejected) {
+    return of(input.getBytes(StandardCharsets.UTF_8), options, skipRejected);
+  }
+
+  static Parsed of(byte[] input, InputOptions options, boolean skipRejected) {
     List<InputRecord> records = new ArrayList<>();
     List<String> notes = new ArrayList<>();
     try {
       RecordSource source = new ProduceInput(options, skipRejected, notes::add)
-          .open(new ByteArrayInputStream(input.getBytes(StandardCharsets.UTF_8)));
+          .open(new ByteArrayInputStream(input));
       for (InputRecord next = source.next(); next != null; next = source.next()) {
         records.add(next);
       }

@@ -1,5 +1,7 @@
 package io.ottla.cli.produce;
 
+import static java.nio.charset.StandardCharsets.ISO_8859_1;
+import static java.nio.charset.StandardCharsets.UTF_16LE;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -12,6 +14,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.EnumSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** CSV, JSON and text files as spreadsheets and other programs save them. */
@@ -94,6 +97,30 @@ class SavedFilesTest {
       """)
   void invalidJsonIsExplainedWithoutTheParsersSettings(String line, String reason) {
     assertThat(Parsed.of(line + "\n", InputFormat.AUTO, "user").error()).contains(reason).doesNotContain("Feature");
+  }
+
+  @ParameterizedTest
+  @EnumSource(InputFormat.class)
+  void utf16WithoutAMarkYieldsNoRecordsEvenIfRejectedLinesAreSkipped(InputFormat format) {
+    Parsed parsed = Parsed.of("id\nx\n".getBytes(UTF_16LE), Parsed.options(format, "", CsvOptions.NONE), true);
+    assertThat(parsed.records()).isEmpty();
+    assertThat(parsed.error()).contains("UTF-16", "without a byte order mark", "--encoding");
+  }
+
+  @ParameterizedTest
+  @EnumSource(names = {"TEXT", "CSV"})
+  void invalidTextIsRejectedAtTheStartAndFarIntoTheInput(InputFormat format) {
+    for (int rows : new int[] {0, 20_000}) {
+      byte[] input = ("name\n" + "Anna\n".repeat(rows) + "Zoë\nBob\n").getBytes(ISO_8859_1);
+      Parsed parsed = Parsed.of(input, Parsed.options(format, "", CsvOptions.NONE), false);
+      assertThat(parsed.error()).startsWith("line " + (rows + 2) + ": it is not valid UTF-8").contains("--encoding");
+    }
+  }
+
+  @Test
+  void aPipeMayPauseInsideACharacterOfALongFirstLine() {
+    String line = "a" + "é".repeat(40_000);
+    assertThat(Parsed.of(line, InputFormat.TEXT, "").values()).containsExactly(line);
   }
 
   @Test

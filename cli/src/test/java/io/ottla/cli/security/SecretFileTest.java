@@ -28,7 +28,7 @@ class SecretFileTest {
   @ParameterizedTest
   @ValueSource(strings = {"UTF-8", "UTF-16LE", "UTF-16BE"})
   void thePasswordIsWhatAnEditorShows(String charset) throws IOException {
-    for (String mark : List.of("", "\uFEFF")) {
+    for (String mark : charset.equals("UTF-8") ? List.of("", "\uFEFF") : List.of("\uFEFF")) {
       for (String end : List.of("", "\n", "\r\n", "\r", " \r\n\r\n")) {
         assertThat(SecretFile.read(file(mark + PASSWORD + end, charset))).isEqualTo(PASSWORD);
       }
@@ -44,7 +44,8 @@ class SecretFileTest {
 
   @ParameterizedTest
   @CsvSource({"'hörse|', windows-1252, is not text in UTF-8", "'hörse|second|', UTF-8, has more than one line",
-      "'|hörse', UTF-8, has more than one line", "'|', UTF-8, is empty"})
+      "'|hörse', UTF-8, has more than one line", "'|', UTF-8, is empty",
+      "'horse|', UTF-16LE, with a byte order mark"})
   void anAmbiguousFileIsRejectedWithoutQuotingIt(String text, String charset, String reason) throws IOException {
     Path file = file(text.replace('|', '\n'), charset);
     assertThatThrownBy(() -> SecretFile.read(file)).hasMessageContaining(reason).message().doesNotContain("rse");

@@ -1,14 +1,13 @@
 package io.ottla.common.boot;
 
 import io.ottla.common.config.ConfigException;
-import io.ottla.formats.text.TextEncoding;
+import io.ottla.formats.text.TextDecoder;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.charset.CharacterCodingException;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
-import java.util.Optional;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 import org.springframework.boot.env.PropertiesPropertySourceLoader;
@@ -57,12 +56,12 @@ final class SettingsFileLoader implements PropertySourceLoader {
 
   /** Spring Boot reads properties as ISO 8859-1, so a file in another encoding is converted to ASCII with escapes. */
   private static Resource withoutByteOrderMark(Resource file) throws IOException {
-    Optional<String> text = TextEncoding.decodeIfMarked(file.getContentAsByteArray());
-    if (text.isEmpty()) {
+    byte[] bytes = file.getContentAsByteArray();
+    if (!TextDecoder.hasMark(bytes)) {
       return file;
     }
-    String ascii = text.get().chars().mapToObj(c -> c < 0x80 ? Character.toString(c) : "\\u%04x".formatted(c))
-        .collect(Collectors.joining());
+    String ascii = TextDecoder.decode(bytes, null).chars()
+        .mapToObj(c -> c < 0x80 ? Character.toString(c) : "\\u%04x".formatted(c)).collect(Collectors.joining());
     return new FileSystemResource(path(file)) {
       @Override
       public InputStream getInputStream() {

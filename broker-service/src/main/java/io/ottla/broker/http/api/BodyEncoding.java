@@ -2,7 +2,8 @@ package io.ottla.broker.http.api;
 
 import io.ottla.common.error.ErrorCode;
 import io.ottla.common.error.OttlaException;
-import io.ottla.formats.text.TextEncoding;
+import io.ottla.formats.text.ByteScan;
+import io.ottla.formats.text.TextDecoder;
 import io.ottla.formats.text.UnreadableText;
 import io.ottla.formats.text.Utf8;
 import java.io.ByteArrayInputStream;
@@ -10,18 +11,10 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.nio.charset.Charset;
 import java.nio.charset.StandardCharsets;
-import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
-/**
- * Converts request bodies to UTF-8. A body may have a byte order mark, be in UTF-16, or be in the charset that its
- * Content-Type declares, as files saved by common tools do.
- */
-final class BodyEncoding {
-  /** Charsets that clients often declare regardless of the actual encoding. Their declaration is ignored. */
-  private static final Set<Charset> UNICODE = Set.of(StandardCharsets.US_ASCII, StandardCharsets.UTF_8,
-      StandardCharsets.UTF_16, StandardCharsets.UTF_16LE, StandardCharsets.UTF_16BE, StandardCharsets.UTF_32);
-
+/** Converts request bodies to UTF-8, according to their byte order mark or the charset in their Content-Type. */
+public final class BodyEncoding {
   private BodyEncoding() {
   }
 
@@ -31,51 +24,66 @@ final class BodyEncoding {
   }
 
   /**
-   * Returns the body in UTF-8: the same array if the body is already UTF-8, and otherwise a converted copy.
+   * Returns a JSON body in UTF-8: the same array if the body is already UTF-8, and otherwise a converted copy.
    *
-   * @throws OttlaException 415 for an unknown charset, or 400 if the body's encoding cannot be determined
+   * @throws OttlaException 415 for an unknown charset, or 400 if the body is not valid text
    */
   static byte[] utf8(byte[] body, @Nullable String contentType, Copying copying) throws IOException {
-    return utf8(body, contentType, copying, (message, _) -> ErrorCode.MALFORMED_BODY.exception(message));
+    return utf8(body, contentType, true, copying, (message, _) -> ErrorCode.MALFORMED_BODY.exception(message));
   }
 
-  /** Like {@link #utf8(byte[], String, Copying)}, but {@code unreadable} creates the error for invalid text. */
-  static byte[] utf8(byte[] body, @Nullable String contentType, Copying copying, BodyReader.Unreadable unreadable)
-      throws IOException {
+  /**
+   * Like {@link #utf8(byte[], String, Copying)}, but {@code unreadable} creates the error for an invalid line.
+   *
+   * @param json false for plain text, in which UTF-16 and UTF-32 are not detected
+   */
+  static byte[] utf8(byte[] body, @Nullable String contentType, boolean json, Copying copying,
+      BodyReader.Unreadable unreadable) throws IOException {
     Charset declared = declared(contentType);
     try {
-      TextEncoding encoding = TextEncoding.of(body, Math.min(body.length, TextEncoding.HEAD_BYTES), declared);
-      if (encoding.charset().equals(declared) && Utf8.isValid(body) && !isAscii(body)) {
+      TextDecoder decoder = json ? TextDecoder.ofJson(body, declared) : TextDecoder.of(body, declared);
+      if (!isUnicode(decoder) && Utf8.isValid(body) && ByteScan.nonAscii(body, 0, body.length) < body.length) {
         throw unreadable.error("The body could be UTF-8 as well as " + declared
             + ", which Content-Type declares; send it in UTF-8, and declare no other charset.", 0);
       }
-      boolean isPlain = encoding.mark() == 0 && encoding.charset().equals(StandardCharsets.UTF_8);
-      byte[] text = isPlain ? body : copying.readAll(encoding.utf8(new ByteArrayInputStream(body)));
-      return TextEncoding.utf8(text, StandardCharsets.UTF_8);
+      byte[] text = decoder.isPlain() ? body : copying.readAll(decoder.utf8(new ByteArrayInputStream(body)));
+      decoder.requireValid(text, 1);
+      return text;
     } catch (UnreadableText e) {
-      String likely = e.likelyEncoding();
-      throw unreadable.error("The body cannot be read as text: " + e.text() + "."
-          + (likely == null ? "" : " Send it in UTF-8, or add ;charset=" + likely + " to Content-Type."), e.line());
+      String message = "The body cannot be read as text: " + e.getMessage() + ". Send it in UTF-8, or name its charset "
+          + "in Content-Type, such as ;charset=windows-1252 or ;charset=utf-16le.";
+      throw e.line() == 0 ? ErrorCode.MALFORMED_BODY.exception(message) : unreadable.error(message, e.line());
     }
   }
 
-  /** Returns the charset in Content-Type. Returns null if it is absent or Unicode, which is detected from the bytes. */
+  /** Returns whether plain text has a byte order mark or is in UTF-16 or UTF-32, so that its bytes cannot be split. */
+  public static boolean needsConversion(byte[] body, @Nullable String contentType) throws IOException {
+    String name = MediaTypes.charset(contentType);
+    Charset declared = name == null ? null : TextDecoder.named(name).filter(BodyEncoding::isCredible).orElse(null);
+    try {
+      TextDecoder decoder = TextDecoder.of(body, declared);
+      return !decoder.isPlain() && isUnicode(decoder);
+    } catch (UnreadableText e) {
+      return true; // The conversion reports the error.
+    }
+  }
+
   private static @Nullable Charset declared(@Nullable String contentType) {
     String name = MediaTypes.charset(contentType);
     if (name == null) {
       return null;
     }
-    Charset declared = TextEncoding.named(name).orElseThrow(() -> ErrorCode.UNSUPPORTED_MEDIA_TYPE.exception(
+    Charset declared = TextDecoder.named(name).orElseThrow(() -> ErrorCode.UNSUPPORTED_MEDIA_TYPE.exception(
         "The charset '" + name + "' in Content-Type is not supported; send the body in UTF-8."));
-    return UNICODE.contains(declared) ? null : declared;
+    return isCredible(declared) ? declared : null;
   }
 
-  private static boolean isAscii(byte[] bytes) {
-    for (byte b : bytes) {
-      if (b < 0) {
-        return false;
-      }
-    }
-    return true;
+  /** Clients declare US-ASCII for bodies in UTF-8, which is its superset. */
+  private static boolean isCredible(Charset declared) {
+    return !declared.equals(StandardCharsets.US_ASCII);
+  }
+
+  private static boolean isUnicode(TextDecoder decoder) {
+    return decoder.charset().name().startsWith("UTF-");
   }
 }

@@ -73,11 +73,14 @@ public final class BodyReader {
   /**
    * Returns the result of {@link #readInflated} in UTF-8: the same array, or a converted copy that also counts against
    * the memory budget.
+   *
+   * @param json whether the body is JSON, in which UTF-16 and UTF-32 need no byte order mark
    */
-  public byte[] toUtf8(HttpServletRequest request, byte[] body, Unreadable unreadable) throws IOException {
+  public byte[] toUtf8(HttpServletRequest request, byte[] body, boolean json, Unreadable unreadable)
+      throws IOException {
     HeldMemory memory = ApiFilter.memory(request);
-    return BodyEncoding.utf8(body, request.getContentType(), text -> readAll(text, memory, -1, limit(memory, 1), 1),
-        unreadable);
+    return BodyEncoding.utf8(body, request.getContentType(), json,
+        text -> readAll(text, memory, -1, limit(memory, 1), 1), unreadable);
   }
 
   /** Counts bytes toward the user's produce quota that the request writes in addition to its body. */

@@ -154,6 +154,18 @@ class AnyBodyApiTest {
     assertThat(headers()).containsExactly("content-type=application/octet-stream");
   }
 
+  @ParameterizedTest
+  @ValueSource(strings = {"?split=lines", "?split=lines&skip_invalid=true"})
+  void linesInUtf16WithoutAMarkNeedTheirByteOrder(String query) throws Exception {
+    byte[] body = "one\ntwo\n".getBytes(UTF_16LE);
+    for (String type : List.of("text/plain", "text/plain;charset=utf-8", "text/plain;charset=utf-16")) {
+      assertThat(rejected(post(query, type, body), 400, 400).path("message").asText())
+          .contains("without a byte order mark", ";charset=utf-16le");
+    }
+    post(query, "text/plain;charset=utf-16le", body);
+    assertThat(values()).containsExactly("one", "two");
+  }
+
   @Test
   void splitOverridesTheType() throws Exception {
     post("?split=none", NDJSON, "\uFEFF[1, 2\n");

@@ -37,10 +37,10 @@ class BodyEncodingTest {
   }
 
   @Test
-  void anUndeclaredEncodingIsNamed() {
+  void anUndeclaredEncodingIsRejectedWithTheLineAndTheRemedy() {
     byte[] body = TEXT.getBytes(Charset.forName("windows-1252"));
     assertThatThrownBy(() -> read(body, "application/json")).isInstanceOf(OttlaException.class)
-        .hasMessageContaining("charset=windows-1252");
+        .hasMessageContainingAll("line 1 is not valid UTF-8", ";charset=");
   }
 
   @Test

@@ -25,18 +25,6 @@ public final class Utf8 {
     return invalidAt(bytes, 0, bytes.length) < 0;
   }
 
-  /** Returns the start of the character that is truncated at {@code to}, or {@code to} if no character is truncated. */
-  static int lastWhole(byte[] bytes, int from, int to) {
-    for (int i = to - 1; i >= from && i > to - 4; i--) {
-      int first = bytes[i] & 0xFF;
-      if (first >= 0xC0)
-        return length(first) > to - i ? i : to;
-      if (first < 0x80)
-        return to;
-    }
-    return to;
-  }
-
   private static int length(int first) {
     if (first >= 0xC2 && first <= 0xDF)
       return 2;

@@ -1,7 +1,4 @@
-/**
- * Converts bytes in any encoding to lines and rows of UTF-8 text, or rejects them with an error that names their
- * probable format.
- */
+/** Converts bytes to lines of UTF-8 text, and rejects invalid text with the number of its line. */
 @NullMarked
 package io.ottla.formats.text;
 

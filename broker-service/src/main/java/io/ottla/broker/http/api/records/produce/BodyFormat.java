@@ -1,11 +1,10 @@
 package io.ottla.broker.http.api.records.produce;
 
+import io.ottla.broker.http.api.BodyEncoding;
 import io.ottla.broker.http.api.MediaTypes;
 import io.ottla.broker.records.typed.Encoding.Input;
 import io.ottla.common.error.ErrorCode;
-import io.ottla.formats.text.TextEncoding;
-import io.ottla.formats.text.UnreadableText;
-import java.nio.charset.StandardCharsets;
+import java.io.IOException;
 import java.util.Set;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
@@ -84,16 +83,12 @@ public record BodyFormat(Split split, String storedType) {
    * Returns whether the body must be converted to UTF-8 before it is split. Lines of plain text are converted only if
    * they have a byte order mark or are in UTF-16 or UTF-32, so that one stray byte does not fail a batch of log lines.
    */
-  boolean splitsUtf8(byte[] body) {
-    if (split != Split.LINES || storedType.equals(MediaTypes.JSON)) {
-      return split != Split.NONE;
-    }
-    try {
-      TextEncoding encoding = TextEncoding.of(body, Math.min(body.length, TextEncoding.HEAD_BYTES), null);
-      return encoding.mark() > 0 || !encoding.charset().equals(StandardCharsets.UTF_8);
-    } catch (UnreadableText e) {
-      return false;
-    }
+  boolean splitsUtf8(byte[] body) throws IOException {
+    return isPlainLines() ? BodyEncoding.needsConversion(body, storedType) : split != Split.NONE;
+  }
+
+  boolean isPlainLines() {
+    return split == Split.LINES && !storedType.equals(MediaTypes.JSON);
   }
 
   /** Returns the stored type for records that were converted to UTF-8. */

@@ -205,7 +205,8 @@ final class BodyParser {
   }
 
   private byte[] utf8(byte[] body, BodyReader bodies) throws IOException {
-    return bodies.toUtf8(request, body,
+    boolean json = structuredEvents || keyField != null || !format.isPlainLines();
+    return bodies.toUtf8(request, body, json,
         (message, line) -> JsonSlice.error(ErrorCode.INVALID_REQUEST, message, Math.max(1, line)));
   }
 
