@@ -3,7 +3,6 @@ package io.ottla.broker.http.api;
 import io.ottla.common.error.ErrorCode;
 import io.ottla.common.error.OttlaException;
 import jakarta.servlet.http.HttpServletRequest;
-import java.util.ArrayList;
 import java.util.Collections;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -12,6 +11,9 @@ import java.util.Objects;
 import java.util.Set;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
+import org.springframework.http.InvalidMediaTypeException;
+import org.springframework.http.MediaType;
+import org.springframework.util.MimeTypeUtils;
 
 /**
  * Content negotiation for the {@code Accept} header. Unlike Spring, this class treats {@code application/json} and
@@ -27,11 +29,14 @@ public final class Accept {
   /** The default header of Java's HttpURLConnection, whose users expect JSON. */
   private static final String JAVA_DEFAULT = "text/html, image/gif, image/jpeg, *; q=.2, */*; q=.2";
 
+  /** Spring's own limit. Further entries are ignored, because each invalid entry costs an exception. */
+  private static final int MAX_RANGES = 50;
+
   private Accept() {
   }
 
   /** One media range of the {@code Accept} header, with its weight from 0 (not acceptable) to 1. */
-  private record Range(String type, float quality) {
+  private record Range(String type, double quality) {
     boolean isGeneric() {
       return GENERIC.contains(type);
     }
@@ -57,15 +62,15 @@ public final class Accept {
       return MediaTypes.REGISTRY;
     }
     List<Range> ranges = ranges(header);
-    float wildcard = 0;
+    double wildcard = 0;
     for (Range range : ranges) {
       boolean any = range.isGeneric() || range.type().equals("application/octet-stream");
       wildcard = any ? Math.max(wildcard, range.quality()) : wildcard;
     }
     String best = null;
-    float highest = 0;
+    double highest = 0;
     for (String type : List.of(MediaTypes.REGISTRY, MediaTypes.REGISTRY_UNVERSIONED, MediaTypes.JSON)) {
-      float named = ranges.stream().anyMatch(range -> range.type().equals(type)) ? quality(type, ranges) : 0;
+      double named = ranges.stream().anyMatch(range -> range.type().equals(type)) ? quality(type, ranges) : 0;
       if (named > highest && named >= wildcard) {
         best = type;
         highest = named;
@@ -101,9 +106,9 @@ public final class Accept {
     candidates.add(natural);
     candidates.addAll(ALL);
     EmbeddedFormat best = natural;
-    float highest = 0;
+    double highest = 0;
     for (EmbeddedFormat candidate : candidates) {
-      float quality = quality(candidate.mediaType(), ranges);
+      double quality = quality(candidate.mediaType(), ranges);
       if (quality > highest) {
         best = candidate;
         highest = quality;
@@ -125,8 +130,8 @@ public final class Accept {
     if (header == null || !header.toLowerCase(Locale.ROOT).contains(MediaTypes.BATCHES)) {
       return false;
     }
-    float batches = 0;
-    float best = 0;
+    double batches = 0;
+    double best = 0;
     for (Range range : ranges(header)) {
       batches = range.type().equals(MediaTypes.BATCHES) ? range.quality() : batches;
       best = range.isGeneric() || EmbeddedFormat.named(range.type()) != null ? Math.max(best, range.quality()) : best;
@@ -146,7 +151,7 @@ public final class Accept {
       return null;
     }
     List<Range> ranges = ranges(lower);
-    float ordinary = 0;
+    double ordinary = 0;
     for (Range range : ranges) {
       boolean served = range.isGeneric() || EmbeddedFormat.named(range.type()) != null
           || (hasBatches && range.type().equals(MediaTypes.BATCHES));
@@ -161,9 +166,9 @@ public final class Accept {
     return header == null ? null : tailAbove(0, ranges(header));
   }
 
-  private static @Nullable TailType tailAbove(float weight, List<Range> ranges) {
+  private static @Nullable TailType tailAbove(double weight, List<Range> ranges) {
     TailType best = null;
-    float highest = weight;
+    double highest = weight;
     for (Range range : ranges) {
       for (TailType type : TailType.values()) {
         // A generated Java client names all types of an operation with equal weights, but can read only the text.
@@ -184,7 +189,7 @@ public final class Accept {
       return false;
     }
     List<Range> ranges = ranges(header);
-    float json = quality(MediaTypes.V2, ranges);
+    double json = quality(MediaTypes.V2, ranges);
     return ranges.stream().anyMatch(range -> range.type().equals("text/html") && range.quality() > json);
   }
 
@@ -195,8 +200,8 @@ public final class Accept {
   }
 
   /** Returns the {@code q} weight of a media type. An exact match takes precedence over wildcards. */
-  private static float quality(String type, List<Range> ranges) {
-    float generic = 0;
+  private static double quality(String type, List<Range> ranges) {
+    double generic = 0;
     for (Range range : ranges) {
       if (range.type().equals(type)) {
         return range.quality();
@@ -215,35 +220,19 @@ public final class Accept {
 
   /** Parses the header into media ranges, in the order in which the client sent them. */
   private static List<Range> ranges(String header) {
-    List<Range> ranges = new ArrayList<>();
-    for (String entry : header.toLowerCase(Locale.ROOT).split(",", -1)) {
-      String[] parts = entry.split(";", -1);
-      ranges.add(new Range(type(parts), quality(parts)));
-    }
-    return ranges;
+    return MimeTypeUtils.tokenize(header.toLowerCase(Locale.ROOT)).stream().limit(MAX_RANGES).map(Accept::range)
+        .filter(Objects::nonNull).toList();
   }
 
-  /** Omits the parameters, except for the one that distinguishes NDJSON from other text. */
-  private static String type(String[] parts) {
-    String type = parts[0].strip();
-    for (int i = 1; i < parts.length; i++) {
-      if (TailType.TEXT_LINES.equals(type + ";" + parts[i].strip())) {
-        return TailType.TEXT_LINES;
-      }
+  /** Returns null for an invalid entry. Omits the parameters, except for the one that marks text as NDJSON. */
+  private static @Nullable Range range(String entry) {
+    try {
+      MediaType parsed = MediaType.parseMediaType(entry.strip());
+      String type = parsed.getType() + "/" + parsed.getSubtype();
+      boolean isLines = type.equals(MediaType.TEXT_PLAIN_VALUE) && "ndjson".equals(parsed.getParameter("format"));
+      return new Range(isLines ? TailType.TEXT_LINES : type, parsed.getQualityValue());
+    } catch (InvalidMediaTypeException e) {
+      return null;
     }
-    return type;
-  }
-
-  private static float quality(String[] parts) {
-    for (int i = 1; i < parts.length; i++) {
-      String parameter = parts[i].strip();
-      if (parameter.startsWith("q=")) {
-        // Accept the syntax of RFC 9110 12.4.2, and also ".2", which the JDK's HTTP client sends. An invalid weight
-        // counts as 0.
-        String weight = parameter.substring(2).strip();
-        return weight.matches("0(\\.[0-9]{0,3})?|\\.[0-9]{1,3}|1(\\.0{0,3})?") ? Float.parseFloat(weight) : 0;
-      }
-    }
-    return 1;
   }
 }

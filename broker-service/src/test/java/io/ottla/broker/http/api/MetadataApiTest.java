@@ -91,6 +91,7 @@ class MetadataApiTest {
   void genericAcceptHeadersGetTheNaturalType() throws Exception {
     for (String accept : new String[] {"*/*", "application/*", "application/json", "application/vnd.kafka.v2+json",
         "Application/JSON; charset=utf-8", "text/html, application/json;q=0.2",
+        "json, , text/html;q=high, */json, application/json ; q=.2",
         "application/vnd.kafka.json.v2+json, application/vnd.kafka.v2+json, application/json, */*"}) {
       HttpResponse<String> response = ApiServer.get("/brokers", accept);
       assertThat(response.statusCode()).as(accept).isEqualTo(200);
