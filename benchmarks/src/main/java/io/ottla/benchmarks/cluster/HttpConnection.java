@@ -4,32 +4,28 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
-import java.io.BufferedInputStream;
-import java.io.ByteArrayOutputStream;
+import io.ottla.cli.bench.Connection;
 import java.io.Closeable;
-import java.io.EOFException;
 import java.io.IOException;
-import java.io.InputStream;
-import java.net.Socket;
 import java.net.URI;
-import java.nio.charset.StandardCharsets;
 import java.time.Duration;
-import java.util.HashMap;
-import java.util.Locale;
 import java.util.Map;
+import org.apache.hc.core5.http.ClassicHttpResponse;
+import org.apache.hc.core5.http.HttpException;
+import org.apache.hc.core5.http.MessageHeaders;
+import org.apache.hc.core5.http.io.entity.EntityUtils;
+import org.apache.hc.core5.http.io.support.ClassicRequestBuilder;
 
-/** A minimal blocking HTTP/1.1 client on one keep-alive connection, which leaves the CPUs to the brokers. */
+/** Sends text requests on one {@link Connection} of {@code ottla bench}, and keeps each whole response. */
 public final class HttpConnection implements Closeable {
-  public static final String JSON = "Content-Type: application/json";
+  private static final Map<String, String> JSON = Map.of("Content-Type", "application/json");
   private static final ObjectMapper MAPPER = new ObjectMapper();
 
   private final String host;
-  private final Socket socket;
-  private final InputStream in;
+  private final Connection connection;
 
-  /** @param headers the headers by their lowercase names */
   @SuppressWarnings("ArrayRecordComponent") // Responses are large, and are never compared.
-  public record Response(int status, Map<String, String> headers, byte[] body) {
+  public record Response(int status, MessageHeaders headers, byte[] body) {
     public String text() {
       return new String(body, UTF_8);
     }
@@ -53,10 +49,7 @@ public final class HttpConnection implements Closeable {
 
   private HttpConnection(URI url, Duration timeout) throws IOException {
     host = url.getAuthority();
-    socket = new Socket(url.getHost(), url.getPort());
-    socket.setTcpNoDelay(true);
-    socket.setSoTimeout((int) timeout.toMillis());
-    in = new BufferedInputStream(socket.getInputStream());
+    connection = new Connection(url, timeout);
   }
 
   /** Sends one JSON request on a new connection, and returns the response with any status. */
@@ -72,58 +65,23 @@ public final class HttpConnection implements Closeable {
     return exchange(method, path, JSON, body).ok();
   }
 
-  /**
-   * Sends a request, and returns the response with any status.
-   *
-   * @param headers header lines that are separated by CRLF
-   * @param body text in ASCII
-   */
-  public Response exchange(String method, String path, String headers, String body) throws IOException {
-    socket.getOutputStream().write((method + " " + path + " HTTP/1.1\r\nHost: " + host + "\r\n" + headers
-        + "\r\nContent-Length: " + body.length() + "\r\n\r\n" + body).getBytes(StandardCharsets.US_ASCII));
-    int status = Integer.parseInt(line().substring("HTTP/1.1 ".length(), "HTTP/1.1 200".length()));
-    Map<String, String> received = new HashMap<>();
-    for (String header = line(); !header.isEmpty(); header = line()) {
-      int colon = header.indexOf(':');
-      received.put(header.substring(0, colon).toLowerCase(Locale.ROOT), header.substring(colon + 1).strip());
+  /** Sends a request, and returns the response with any status. */
+  public Response exchange(String method, String path, Map<String, String> headers, String body) throws IOException {
+    byte[] bytes = body.getBytes(UTF_8);
+    ClassicRequestBuilder request = ClassicRequestBuilder.create(method).setPath(path).addHeader("Host", host)
+        .addHeader("Content-Length", Integer.toString(bytes.length)).setEntity(bytes, null);
+    headers.forEach(request::addHeader);
+    try {
+      ClassicHttpResponse response = connection.exchange(request.build());
+      return new Response(response.getCode(), response,
+          response.getEntity() == null ? new byte[0] : EntityUtils.toByteArray(response.getEntity()));
+    } catch (HttpException e) {
+      throw new IOException(host + " sent an invalid response", e);
     }
-    String length = received.get("content-length");
-    return new Response(status, received,
-        status == 204 ? new byte[0] : length == null ? chunks() : bytes(Integer.parseInt(length)));
-  }
-
-  private byte[] chunks() throws IOException {
-    ByteArrayOutputStream body = new ByteArrayOutputStream();
-    int size;
-    do {
-      size = Integer.parseInt(line(), 16);
-      body.write(bytes(size));
-      line();
-    } while (size > 0);
-    return body.toByteArray();
-  }
-
-  private byte[] bytes(int count) throws IOException {
-    byte[] bytes = new byte[count];
-    if (in.readNBytes(bytes, 0, count) < count) {
-      throw new EOFException(host + " closed the connection");
-    }
-    return bytes;
-  }
-
-  private String line() throws IOException {
-    StringBuilder line = new StringBuilder();
-    for (int next = in.read(); next != '\n'; next = in.read()) {
-      if (next < 0) {
-        throw new EOFException(host + " closed the connection");
-      }
-      line.append((char) next);
-    }
-    return line.toString().stripTrailing();
   }
 
   @Override
-  public void close() throws IOException {
-    socket.close();
+  public void close() {
+    connection.close();
   }
 }

@@ -14,6 +14,7 @@ import java.io.IOException;
 import java.net.URI;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
+import java.util.Map;
 import java.util.UUID;
 import org.apache.kafka.clients.producer.ProducerRecord;
 
@@ -22,8 +23,8 @@ import org.apache.kafka.clients.producer.ProducerRecord;
  * size. It only looks for each order's number, so that the broker's work determines the rate.
  */
 public record HttpReads(URI url, Topic topic, int records) {
-  private static final String HEADERS = "Content-Type: application/vnd.kafka.v2+json\r\n"
-      + "Accept: application/vnd.kafka.json.v2+json";
+  private static final Map<String, String> HEADERS = Map.of("Content-Type", "application/vnd.kafka.v2+json", "Accept",
+      "application/vnd.kafka.json.v2+json");
   private static final int MAX_EMPTY_POLLS = 30;
   private static final int WARMUP_POLLS_PER_GROUP = 100;
 

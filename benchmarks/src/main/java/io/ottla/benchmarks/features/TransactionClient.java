@@ -70,7 +70,9 @@ interface TransactionClient extends Closeable {
               + Base64.getEncoder().encodeToString(entry.value()) + "\"}")
           .collect(Collectors.joining(",", "{\"records\":[", "]}"));
       connection.exchange("POST", "/transactions",
-          "Content-Type: application/vnd.kafka.binary.v2+json\r\nIdempotency-Key: " + UUID.randomUUID(), body).ok();
+          Map.of("Content-Type", "application/vnd.kafka.binary.v2+json", "Idempotency-Key",
+              UUID.randomUUID().toString()),
+          body).ok();
     }
 
     @Override

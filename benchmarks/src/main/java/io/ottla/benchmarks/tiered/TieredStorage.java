@@ -37,7 +37,8 @@ public final class TieredStorage {
   private static final int CACHE_MIB = 128;
   private static final int TAIL_MIB = 16;
   private static final int RECORDS_PER_REQUEST = 100;
-  private static final String ACCEPT_BATCHES = "Accept: application/vnd.kafka.records.v1+octet-stream";
+  private static final Map<String, String> ACCEPT_BATCHES =
+      Map.of("Accept", "application/vnd.kafka.records.v1+octet-stream");
 
   private final Lab lab;
   private final OttlaCluster cluster;
@@ -207,7 +208,7 @@ public final class TieredStorage {
         HttpConnection.Response page = connection
             .exchange("GET", path(topic) + "?offset=" + offset + "&max_bytes=" + 4 * MIB, ACCEPT_BATCHES, "").ok();
         bytes += page.body().length;
-        offset = Long.parseLong(Objects.requireNonNull(page.headers().get("next-offset")));
+        offset = Long.parseLong(Objects.requireNonNull(page.headers().getFirstHeader("Next-Offset")).getValue());
       }
     }
     if (bytes < end * KB) {

@@ -1,15 +1,17 @@
 package io.ottla.cli.bench;
 
-import io.ottla.cli.terminal.CommandFailure;
-import io.ottla.cli.terminal.ExitCode;
+import io.ottla.cli.security.ClientCredentials;
 import java.io.IOException;
 import java.net.Socket;
+import java.net.URI;
+import java.time.Duration;
 import javax.net.ssl.SSLContext;
 import javax.net.ssl.SSLParameters;
 import javax.net.ssl.SSLSocket;
 import javax.net.ssl.SSLSocketFactory;
 import org.apache.hc.core5.http.ClassicHttpRequest;
 import org.apache.hc.core5.http.ClassicHttpResponse;
+import org.apache.hc.core5.http.Header;
 import org.apache.hc.core5.http.HttpException;
 import org.apache.hc.core5.http.config.Http1Config;
 import org.apache.hc.core5.http.impl.io.DefaultBHttpClientConnection;
@@ -18,14 +20,21 @@ import org.apache.hc.core5.http.impl.io.DefaultBHttpClientConnection;
  * A blocking keep-alive connection. It uses HttpCore without a pool or interceptors, because the load generator often
  * shares its CPUs with the servers. One thread sends requests; any thread may close the connection.
  */
-final class Connection implements AutoCloseable {
+public final class Connection implements AutoCloseable {
   private static final int CONNECT_TIMEOUT_MS = 40_000;
+  private static final int BUFFER_BYTES = 64 << 10;
 
   private final Socket socket = new Socket();
   private final DefaultBHttpClientConnection http;
   private boolean reusable = true;
 
-  Connection(Endpoint server, int bufferBytes) {
+  /** Connects without credentials. A read that waits for longer than {@code timeout} fails. */
+  public Connection(URI url, Duration timeout) throws IOException {
+    this(Endpoint.of(url, ClientCredentials.NONE), BUFFER_BYTES);
+    socket.setSoTimeout(Math.toIntExact(timeout.toMillis()));
+  }
+
+  Connection(Endpoint server, int bufferBytes) throws IOException {
     // With this chunk size, a request that fits into the buffer is sent in one write.
     http = new DefaultBHttpClientConnection(
         Http1Config.custom().setBufferSize(bufferBytes).setChunkSizeHint(bufferBytes).build());
@@ -35,7 +44,7 @@ final class Connection implements AutoCloseable {
       http.bind(server.tls() ? handshake(server) : socket);
     } catch (IOException e) {
       close();
-      throw new CommandFailure(ExitCode.UNREACHABLE, "cannot reach " + server.name() + ": " + e.getMessage());
+      throw e;
     }
   }
 
@@ -53,8 +62,8 @@ final class Connection implements AutoCloseable {
     return tls;
   }
 
-  /** Sends a request and reads the whole response. */
-  void exchange(ClassicHttpRequest request, Response response) throws IOException, HttpException {
+  /** Sends a request and returns the response, whose body the caller must read before the next request. */
+  public ClassicHttpResponse exchange(ClassicHttpRequest request) throws IOException, HttpException {
     try {
       http.sendRequestHeader(request);
       http.sendRequestEntity(request);
@@ -67,8 +76,9 @@ final class Connection implements AutoCloseable {
     ClassicHttpResponse received = http.receiveResponseHeader();
     if (received.getCode() != 204)
       http.receiveResponseEntity(received);
-    response.read(received);
-    reusable &= !response.header("Connection").equalsIgnoreCase("close");
+    Header connection = received.getFirstHeader("Connection");
+    reusable &= connection == null || !connection.getValue().equalsIgnoreCase("close");
+    return received;
   }
 
   boolean isReusable() {

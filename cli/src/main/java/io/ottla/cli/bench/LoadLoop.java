@@ -116,8 +116,17 @@ final class LoadLoop {
     Client(Script script, Thread.Builder threads) {
       this.script = script;
       this.response = script.newResponse();
-      this.connection = new Connection(script.server(), script.bufferBytes());
+      this.connection = connect(script);
       this.thread = threads.unstarted(this::run);
+    }
+
+    private static Connection connect(Script script) {
+      try {
+        return new Connection(script.server(), script.bufferBytes());
+      } catch (IOException e) {
+        throw new CommandFailure(ExitCode.UNREACHABLE,
+            "cannot reach " + script.server().name() + ": " + e.getMessage());
+      }
     }
 
     private void run() {
@@ -126,7 +135,7 @@ final class LoadLoop {
         while (!end.isDone() && sendNext()) {
           if (!connection.isReusable()) {
             connection.close();
-            connection = new Connection(script.server(), script.bufferBytes());
+            connection = connect(script);
           }
         }
         if (running.decrementAndGet() == 0)
@@ -153,7 +162,7 @@ final class LoadLoop {
       if (inFlight.get() == 0)
         lastProgressAt = now(); // so that a scheduled pause does not count as a stall
       inFlight.incrementAndGet();
-      connection.exchange(request, response);
+      response.read(connection.exchange(request));
       long completedAt = now();
       lastProgressAt = completedAt;
       inFlight.decrementAndGet();

@@ -112,14 +112,16 @@ class CsvRowsTest {
           }
         });
 
-    assertThat(new CsvRows(pipe, TextDecoder.PLAIN, ',', true).next()).isEqualTo(new Row(1, List.of("a", "b\nc", " d")));
+    assertThat(new CsvRows(pipe, TextDecoder.PLAIN, ',', true).next())
+        .isEqualTo(new Row(1, List.of("a", "b\nc", " d")));
   }
 
   @Test
   void anUnclosedQuoteIsRejectedAtTheSizeLimit() {
     byte[] text = ("a,\"" + ("x".repeat(1023) + "\n").repeat(65 << 10)).getBytes(StandardCharsets.UTF_8);
 
-    assertBadRow(new CsvRows(new ByteArrayInputStream(text), TextDecoder.PLAIN, ',', false), 1, "not closed within 64 MiB");
+    assertBadRow(new CsvRows(new ByteArrayInputStream(text), TextDecoder.PLAIN, ',', false), 1,
+        "not closed within 64 MiB");
   }
 
   private static void assertBadRow(CsvRows rows, long line, String reason) {
