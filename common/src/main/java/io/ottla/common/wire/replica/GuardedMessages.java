@@ -14,8 +14,8 @@ import org.jspecify.annotations.Nullable;
 /**
  * The messages of {@link ReplicaCalls#GUARDED_APPEND} and their codec. Every broker that knows this request type reads
  * binary headers, so there is no JSON form. If the leader appended the batch or failed, it responds with a
- * {@link ForwardedMessages.ForwardAppendResponse}, and otherwise with a {@link Response}. From metadata level 4, a
- * {@link WithWindow} wraps either of them.
+ * {@link ForwardedMessages.ForwardAppendResponse}, and otherwise with a {@link Response}. A
+ * {@link WithWindow} can wrap either of them.
  */
 public final class GuardedMessages {
 
@@ -34,7 +34,7 @@ public final class GuardedMessages {
    * @param continuation whether the leader accepts a partition count that is lower than the current one
    * @param knownPartitions the topic's partition count in the sender's metadata
    * @param clients the clients to authorize, as in {@link ForwardedMessages.ForwardAppendRequest}
-   * @param fence only from metadata level 4, because a request with a fence has a magic byte of its own
+   * @param fence null if there is none; a request with a fence has a magic byte of its own
    */
   public record Request(String clusterId, UUID topicId, int partition, int timeoutMs, boolean lookup,
       long expectedOffset, boolean continuation, int knownPartitions, @Nullable List<Caller> clients,

@@ -21,18 +21,15 @@ public final class ReplicaCalls {
   public static final int READ = 3;
   /** A {@link DeleteRecordsRequest}. The response is a {@link DeleteRecordsResponse}. */
   public static final int DELETE_RECORDS = 4;
-  /**
-   * A {@link GuardedMessages.Request}. Requires metadata level 3. It is a separate type so that an older broker rejects
-   * it instead of ignoring its conditions.
-   */
+  /** A {@link GuardedMessages.Request} followed by a batch, or by the guard to look up. */
   public static final int GUARDED_APPEND = 5;
-  /** A request to a queue's coordinator. Requires metadata level 3. */
+  /** A request to a queue's coordinator. */
   public static final int QUEUE = 6;
-  /** A request to a transaction coordinator. Requires metadata level 3. */
+  /** A request to a transaction coordinator. */
   public static final int TRANSACTION = 7;
-  /** The markers of a transaction for the partitions of one leader. Requires metadata level 3. */
+  /** The markers of a transaction for the partitions of one leader. */
   public static final int MARKERS = 8;
-  /** Measures the round trip. Both bodies are the receiver's id in four bytes. Requires metadata level 5. */
+  /** Measures the round trip. Both bodies are the receiver's id in four bytes. */
   public static final int PROBE = 9;
 
   private ReplicaCalls() {
