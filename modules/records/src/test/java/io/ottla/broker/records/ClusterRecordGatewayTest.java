@@ -414,18 +414,9 @@ class ClusterRecordGatewayTest {
   }
 
   @Test
-  void aProducerThatTheLeaderHasEvictedContinuesUnderNewIdsUntilOneIsAccepted() {
-    produce(5000, record(0, null, "a"));
-    local.refusals.add(new AppendOutcome.Failed(ErrorCode.INVALID_PRODUCER_EPOCH, "evicted"));
-    local.refusals.add(new AppendOutcome.Failed(ErrorCode.INVALID_PRODUCER_EPOCH, "evicted"));
-    assertThat(produce(5000, record(0, null, "b")).getFirst()).isEqualTo(new RecordResult.Written(0, 1, 1_000_000L));
-    assertThat(producerStates(local).entries()).containsOnlyKeys(1_000L, 1_004L);
-  }
-
-  @Test
-  void aRetryOfAnEvictedProducerHasAnUnknownOutcomeAndIsNotSentUnderANewId() {
+  void aRejectedRetryKeepsTheUnknownOutcomeOfTheFirstAttempt() {
     local.lostAnswers.add(new AppendOutcome.Failed(ErrorCode.INDETERMINATE, "connection reset"));
-    view.onWait = () -> local.refusals.add(new AppendOutcome.Failed(ErrorCode.INVALID_PRODUCER_EPOCH, "evicted"));
+    view.onWait = () -> local.refusals.add(new AppendOutcome.Failed(ErrorCode.INVALID_PRODUCER_EPOCH, "fenced"));
     assertThat(produce(5000, record(0, null, "a")).getFirst()).isInstanceOfSatisfying(RecordResult.Failed.class,
         failed -> assertThat(failed.code()).isEqualTo(ErrorCode.INDETERMINATE));
     assertThat(values(local, 0)).containsExactly("a");

@@ -62,13 +62,6 @@ final class IdempotentProducer {
     }
   }
 
-  /** Discards the producer id after the leader has rejected it. The next batch gets a new id. */
-  void fenced() {
-    ids.rejected(producerId);
-    producerId = NO_ID;
-    open = false;
-  }
-
   /** Advances the sequence after the leader has acknowledged a batch with this many records. */
   void acknowledged(int records) {
     open = false;

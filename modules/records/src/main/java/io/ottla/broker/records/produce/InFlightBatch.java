@@ -30,8 +30,6 @@ public final class InFlightBatch {
    * which may be more certain than a timeout.
    */
   private static final long DEADLINE_TOLERANCE_MS = 500;
-  /** How often a rejected producer id is replaced. The first replacement may be from an old id block and fail too. */
-  private static final int MAX_NEW_IDS = 3;
 
   private final LeaderRouter router;
   private final TopicIdPartition partition;
@@ -150,22 +148,14 @@ public final class InFlightBatch {
   }
 
   /**
-   * Retries a batch until its outcome is final. If the leader rejects the sequence or epoch and the batch was certainly
-   * not written, re-encodes it: with a new producer epoch if the leader has other state for this producer after an
-   * unclean election, or with a new producer id if a leader of an older version has evicted the producer.
+   * Retries a batch until its outcome is final. After an unclean election, the leader can have other state for this
+   * producer and reject the sequence. If the batch was certainly not written, it is sent once more in a new epoch.
    */
-  private AppendOutcome conclude(Sent first) {
-    Sent sent = first;
-    for (int renewals = 0;; renewals++) {
-      AppendOutcome outcome = retry(sent);
-      ErrorCode code = sent.idempotent() && outcome instanceof AppendOutcome.Failed failed ? failed.code() : null;
-      if (code == ErrorCode.INVALID_PRODUCER_EPOCH && renewals < MAX_NEW_IDS) {
-        producer.fenced();
-      } else if (code != ErrorCode.OUT_OF_ORDER_SEQUENCE || renewals > 0) {
-        return outcome;
-      }
-      sent = send(sent.batch());
-    }
+  private AppendOutcome conclude(Sent sent) {
+    AppendOutcome outcome = retry(sent);
+    boolean outOfOrder = outcome instanceof AppendOutcome.Failed failed
+        && failed.code() == ErrorCode.OUT_OF_ORDER_SEQUENCE;
+    return sent.idempotent() && outOfOrder ? retry(send(sent.batch())) : outcome;
   }
 
   private AppendOutcome retry(Sent sent) {
