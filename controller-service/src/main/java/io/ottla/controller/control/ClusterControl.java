@@ -95,6 +95,7 @@ public class ClusterControl {
     private final BrokerSessions sessions;
     private final PeriodicTasks periodicTasks;
     private final RecoveryControl recovery;
+    private final ElectionDeadlines electionDeadlines = new ElectionDeadlines();
     private final Deque<MetadataDelta> uncommitted = new ArrayDeque<>();
     private MetadataImage speculative;
     private long lastRemovalIndex;
@@ -335,9 +336,11 @@ public class ClusterControl {
   }
 
   /** Decides the elections in {@link LogSurvey#dueTopics}. The result is their number. */
-  public Decision<Integer> electAutomatically(LogSurvey survey, boolean force) {
-    MetadataImage image = requireActive().speculative;
-    List<MetadataRecord> records = ElectLeaders.automatic(image, new BoundedEntry(maxEntryRecords), survey, force);
+  public Decision<Integer> electAutomatically(LogSurvey survey, long nowMs) {
+    ActiveState active = requireActive();
+    MetadataImage image = active.speculative;
+    List<MetadataRecord> records =
+        ElectLeaders.automatic(image, new BoundedEntry(maxEntryRecords), survey, active.electionDeadlines, nowMs);
     return Decision.accept(records, records.size(), image.index()).because(Cause.of(Cause.Kind.REPLICA_ELECTABLE));
   }
 
@@ -433,6 +436,7 @@ public class ClusterControl {
     active.speculative = delta.image();
     records.forEach(change -> updateSoftState(active, change, index, nowMs));
     trackShutdowns(active, delta);
+    active.electionDeadlines.update(delta.image());
     active.periodicTasks.appended(delta, records, nowMs);
   }
 

@@ -2,6 +2,7 @@ package io.ottla.controller.control;
 
 import io.ottla.common.error.ErrorCode;
 import io.ottla.common.error.OttlaException;
+import io.ottla.common.id.TopicIdPartition;
 import io.ottla.common.metadata.BrokerRegistration;
 import io.ottla.common.metadata.MetadataImage;
 import io.ottla.common.metadata.MetadataRecord;
@@ -172,8 +173,12 @@ final class ElectLeaders {
             + " is in service, or one that is in service has not reported its logs yet; start one, or retry."));
   }
 
-  /** Returns the unclean elections that the topics' settings allow, as many as fit into the entry. */
-  static List<MetadataRecord> automatic(MetadataImage image, BoundedEntry entry, LogSurvey survey, boolean force) {
+  /**
+   * Returns the unclean elections that the topics' settings allow, as many as fit into the entry. An election for which
+   * a better log may become available is deferred until its deadline.
+   */
+  static List<MetadataRecord> automatic(MetadataImage image, BoundedEntry entry, LogSurvey survey,
+      ElectionDeadlines deadlines, long nowMs) {
     for (TopicImage topic : LogSurvey.dueTopics(image)) {
       ElectionRules rules = ElectionRules.of(image, topic);
       for (int number = 0; number < topic.partitions().size() && !entry.isFull(); number++) {
@@ -181,7 +186,8 @@ final class ElectLeaders {
         Comparison logs = survey.of(image, topic, number);
         boolean due = LeaderElection.awaitsSurvey(state, rules) && logs.isCurrent();
         Optional<Integer> best = due ? logs.best() : Optional.empty();
-        if (best.isPresent() && (force || logs.objection(best.get()).isEmpty())) {
+        if (best.isPresent() && (logs.objection(best.get()).isEmpty()
+            || deadlines.hasPassed(new TopicIdPartition(topic.id(), number), nowMs))) {
           entry.offer(PartitionChange.between(topic.id(), number, state,
               LeaderElection.elect(state, rules.allowingUnclean().only(best.get())).state(), true));
         }

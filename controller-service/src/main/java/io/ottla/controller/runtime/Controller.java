@@ -344,8 +344,8 @@ public final class Controller implements AutoCloseable {
   }
 
   /** See {@link ClusterControl#electAutomatically}. */
-  public CompletableFuture<Integer> electAutomatically(LogSurvey survey, boolean force) {
-    return submit((control, _) -> control.electAutomatically(survey, force));
+  public CompletableFuture<Integer> electAutomatically(LogSurvey survey) {
+    return submit((control, nowMs) -> control.electAutomatically(survey, nowMs));
   }
 
   /** See {@link ClusterControl#migrate}. */

@@ -159,10 +159,13 @@ final class TestCluster {
     if (!respondsToSurveys || !control.active()) {
       return Optional.empty();
     }
-    Decision<Integer> decision = control.electAutomatically(new LogSurvey(image(), image().brokers().values().stream()
-        .map(one -> new ReportLogsRequest(CLUSTER, one.brokerId(), one.brokerEpoch(), List.of(), List.of())).toList()),
-        false);
+    Decision<Integer> decision = control.electAutomatically(equalLogs(), nowMs);
     return PeriodicChange.unlessEmpty(decision.records(), decision.cause());
+  }
+
+  private LogSurvey equalLogs() {
+    return new LogSurvey(image(), image().brokers().values().stream()
+        .map(one -> new ReportLogsRequest(CLUSTER, one.brokerId(), one.brokerEpoch(), List.of(), List.of())).toList());
   }
 
   /** Lets time pass in ticks, as the event loop does, while some brokers go on with their heartbeats. */

@@ -12,6 +12,7 @@ import io.ottla.common.wire.admin.ReassignPartitionsRequest;
 import io.ottla.common.wire.admin.UnregisterBrokerRequest;
 import io.ottla.common.wire.broker.ReportLogsRequest;
 import io.ottla.common.wire.broker.RestartClass;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -106,15 +107,57 @@ class UncleanElectionTest {
 
   @Test
   void anAutomaticElectionWaitsForTheLogsAndResumesOnANewController() {
-    assertThat(cluster.control.electAutomatically(survey(log(3, 0, 9)), true).records()).isEmpty();
+    assertThat(cluster.control.electAutomatically(survey(log(3, 0, 9)), cluster.nowMs).records()).isEmpty();
     set("unclean.leader.election.enable", "true");
+    assertThat(electionsAfter(0)).isZero();
     cluster.startFrom(cluster.image());
     assertThat(LogSurvey.dueTopics(cluster.image())).hasSize(1);
-    LogSurvey survey = survey(log(1, 0, 12), log(2, 0, 5), log(3, 0, 9));
-    assertThat(cluster.control.electAutomatically(survey, false).records()).as("while broker 1 starts").isEmpty();
-    cluster.run(cluster.control.electAutomatically(survey, true));
+    assertThat(electionsAfter(20_000)).isZero();
+    assertThat(electionsAfter(30_000)).as("while broker 1 starts").isZero();
+    assertThat(electionsAfter(1)).isOne();
     assertThat(cluster.partition(topic, 0).leader()).isEqualTo(3);
     assertThat(LogSurvey.dueTopics(cluster.image())).isEmpty();
+  }
+
+  /** Decides the automatic elections at a later time, while the fenced broker 1 has the best log of each topic. */
+  private int electionsAfter(long ms) {
+    cluster.pass(ms, 2, 3, 4);
+    List<ReportLogsRequest> reports = new ArrayList<>();
+    Map.of(1, 12, 2, 5, 3, 9).forEach((broker, end) -> reports.add(new ReportLogsRequest(TestCluster.CLUSTER, broker,
+        cluster.broker(broker).brokerEpoch(),
+        cluster.image().topics().stream().map(one -> new ReportLogsRequest.Log(one.id(), one.name(), 0, 0, end, false))
+            .toList(),
+        List.of())));
+    return cluster.run(cluster.control.electAutomatically(new LogSurvey(cluster.image(), reports), cluster.nowMs))
+        .value().orElseThrow();
+  }
+
+  @Test
+  void theWaitForABetterLogStartsAgainWhenTheElectionIsDueAgain() {
+    set("unclean.leader.election.enable", "true");
+    assertThat(electionsAfter(0)).isZero();
+    set("unclean.leader.election.enable", "false");
+    set("unclean.leader.election.enable", "true");
+    assertThat(electionsAfter(40_000)).isZero();
+    assertThat(electionsAfter(30_001)).isOne();
+  }
+
+  @Test
+  void thePartitionThatWaitsLongestDoesNotShortenTheWaitOfAnother() {
+    cluster.join(1);
+    UUID other = cluster.topic("u", List.of(List.of(1, 2, 3, 4)));
+    cluster.run(cluster.control
+        .administer(TestCluster.alteration("u", Map.of("min.insync.replicas", Optional.of("1")), false)));
+    cluster.alter(other, 0, 1);
+    cluster.kill(1);
+    set("unclean.leader.election.enable", "true");
+    assertThat(electionsAfter(0)).isZero();
+    cluster.run(cluster.control
+        .administer(TestCluster.alteration("u", Map.of("unclean.leader.election.enable", Optional.of("true")), false)));
+
+    assertThat(electionsAfter(30_001)).isOne();
+    assertThat(cluster.partition(other, 0).hasLeader()).isFalse();
+    assertThat(electionsAfter(30_001)).isOne();
   }
 
   @Test
@@ -139,7 +182,7 @@ class UncleanElectionTest {
     set("unclean.recovery", TopicConfigs.UNCLEAN_RECOVERY_LAST_KNOWN_LEADER);
     cluster.register(cluster.registration(1, -1, RestartClass.LOSSY, TestCluster.directory(1)));
     cluster.beat(1);
-    cluster.run(cluster.control.electAutomatically(survey(log(1, 0, 2), log(3, 0, 9)), false));
+    cluster.run(cluster.control.electAutomatically(survey(log(1, 0, 2), log(3, 0, 9)), cluster.nowMs));
     assertThat(cluster.partition(topic, 0).leader()).isEqualTo(3);
   }
 

@@ -33,15 +33,12 @@ public final class UncleanElector {
   /** A fenced broker cannot be elected, and its machine is often gone, so the election waits less for it. */
   private static final Duration FENCED_TIMEOUT = Duration.ofSeconds(2);
   private static final long INTERVAL_MS = 200;
-  /** How long an automatic election waits for a broker with a better log to enter service. */
-  private static final long MAX_WAIT_MS = 30_000;
 
   private final ControllerHost host;
   /** The epochs of the fenced brokers that have just timed out. Kafka's clients request one election per partition. */
   private final Set<Long> silent = ConcurrentHashMap.newKeySet();
   private volatile boolean running;
   private long idleAtIndex = -1;
-  private long idleAtMs;
   private long dueMs = Long.MIN_VALUE;
 
   public UncleanElector(ControllerHost host) {
@@ -62,28 +59,22 @@ public final class UncleanElector {
   /** Starts the elections that topic settings allow. Must be called on the Raft thread, and does not block. */
   public void follow(Controller controller, ControllerStatus status, long nowMs) {
     MetadataImage image = status.image();
-    if (!status.active() || image.index() == idleAtIndex) {
-      idleAtMs = nowMs;
-      return;
-    }
-    if (running || nowMs < dueMs) {
+    if (!status.active() || image.index() == idleAtIndex || running || nowMs < dueMs) {
       return;
     }
     dueMs = nowMs + INTERVAL_MS;
     List<TopicImage> topics = LogSurvey.dueTopics(image);
     if (topics.isEmpty()) {
       idleAtIndex = image.index();
-      idleAtMs = nowMs;
     } else {
       running = true;
-      boolean force = nowMs - idleAtMs > MAX_WAIT_MS;
-      NodeThreads.start("unclean-election", () -> electAutomatically(controller, image, topics, force));
+      NodeThreads.start("unclean-election", () -> electAutomatically(controller, image, topics));
     }
   }
 
-  private void electAutomatically(Controller controller, MetadataImage image, List<TopicImage> topics, boolean force) {
+  private void electAutomatically(Controller controller, MetadataImage image, List<TopicImage> topics) {
     try {
-      controller.electAutomatically(survey(controller, image, topics, !force), force).join();
+      controller.electAutomatically(survey(controller, image, topics, true)).join();
     } catch (CompletionException e) {
       LOG.debug("event=unclean_election_deferred reason=\"{}\"", e.getMessage());
     } finally {
