@@ -302,8 +302,7 @@ public class ClusterControl {
         case RemoteRequest<?> remote -> RemoteControl.decide(image, remote, topics, active.lastRemovalIndex);
         case AlterClusterConfigsRequest alter -> ClusterConfigControl.alter(image, alter, settings.clusterConfigs());
         case AlterResourceConfigsRequest alter -> ResourceConfigControl.alter(image, alter);
-        case ElectLeadersRequest elect ->
-            new ElectLeaders(image, new BoundedEntry(maxEntryRecords), active.recovery, elect, null).decide();
+        case ElectLeadersRequest elect -> elect(elect, new LogSurvey(image, List.of()));
         case ReassignPartitionsRequest reassign -> {
           Decision<ReassignPartitionsResponse> decision =
               ReassignPartitions.decide(image, new BoundedEntry(maxEntryRecords), reassign);

@@ -37,14 +37,14 @@ final class ElectLeaders {
   private final @Nullable Integer partition;
   private final boolean force;
   private final boolean validateOnly;
-  private final @Nullable LogSurvey survey;
+  private final LogSurvey survey;
   private final List<ElectLeadersResponse.Candidate> candidates = new ArrayList<>();
   private final List<Elected> elected = new ArrayList<>();
   private final List<Failure> failures = new ArrayList<>();
 
-  /** @param survey the logs to compare; null below metadata level 5, where the first replica in service wins */
+  /** @param survey the logs that unclean elections compare */
   ElectLeaders(MetadataImage image, BoundedEntry entry, RecoveryControl recovery, ElectLeadersRequest request,
-      @Nullable LogSurvey survey) {
+      LogSurvey survey) {
     this.image = image;
     this.entry = entry;
     this.recovery = recovery;
@@ -104,9 +104,9 @@ final class ElectLeaders {
     if (type == ElectLeadersRequest.Type.PREFERRED) {
       electPreferred(each, number, state);
     } else if (!state.hasLeader()) {
-      Comparison logs = survey == null ? null : survey.of(image, each, number);
+      Comparison logs = survey.of(image, each, number);
       int leader = electOffline(each, number, state, logs);
-      if (validateOnly && logs != null) {
+      if (validateOnly) {
         candidates.addAll(logs.candidates(leader));
       }
     }
@@ -127,7 +127,7 @@ final class ElectLeaders {
   }
 
   /** Returns the new leader, or {@link PartitionState#NO_LEADER} after a failure. */
-  private int electOffline(TopicImage each, int number, PartitionState state, @Nullable Comparison logs) {
+  private int electOffline(TopicImage each, int number, PartitionState state, Comparison logs) {
     try {
       LostTiering.obstacle(image, each).ifPresent(unchecked -> {
         throw ErrorCode.LEADER_NOT_AVAILABLE.exception(unchecked);
@@ -136,7 +136,7 @@ final class ElectLeaders {
       int leader = result.state().leader();
       if (result.unclean() && !force) {
         recovery.newerCopies().messages().stream().findFirst()
-            .or(() -> logs == null ? Optional.empty() : logs.objection(leader)).ifPresent(copy -> {
+            .or(() -> logs.objection(leader)).ifPresent(copy -> {
               throw ErrorCode.WOULD_LOSE_DATA.exception(copy + " To elect a leader anyway, use the option `force`.");
             });
       }
@@ -149,14 +149,14 @@ final class ElectLeaders {
     }
   }
 
-  private ElectionResult choose(TopicImage each, PartitionState state, @Nullable Comparison logs) {
+  private ElectionResult choose(TopicImage each, PartitionState state, Comparison logs) {
     ElectionRules rules = ElectionRules.of(image, each).allowingUnclean();
     ElectionResult any = LeaderElection.elect(state, rules);
     if (!any.state().hasLeader()) {
       throw ErrorCode.LEADER_NOT_AVAILABLE.exception(
           "None of the brokers " + state.replicas() + " that host the partition is in service; start one of them.");
     }
-    if (!any.unclean() || logs == null) {
+    if (!any.unclean()) {
       return any;
     }
     if (!logs.isCurrent()) {

@@ -243,7 +243,7 @@ class BalancerTest {
     int lastCleanEpoch = world.cluster.partition(topic, 1).leaderEpoch();
     TopicImage before = world.image().topic(topic).orElseThrow();
     assertThat(UncleanElections.happenedAfter(world.image(), before, -1)).isFalse();
-    world.administer(new ElectLeadersRequest(ElectLeadersRequest.Type.UNCLEAN, "a", null));
+    world.cluster.elect(new ElectLeadersRequest(ElectLeadersRequest.Type.UNCLEAN, "a", null));
 
     long brokerEpoch = world.cluster.broker(3).brokerEpoch();
     List<Proposal> recovered = Stream.of(1, 0).map(number -> {

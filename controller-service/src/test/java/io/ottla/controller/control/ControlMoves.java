@@ -113,7 +113,7 @@ final class ControlMoves {
     ElectLeadersRequest.Type type = mayLose && random.nextInt(3) == 0
         ? ElectLeadersRequest.Type.UNCLEAN
         : ElectLeadersRequest.Type.PREFERRED;
-    cluster.run(cluster.control.administer(new ElectLeadersRequest(type, topic.name(), null)));
+    cluster.elect(new ElectLeadersRequest(type, topic.name(), null));
   }
 
   private void decommission(boolean begin) {

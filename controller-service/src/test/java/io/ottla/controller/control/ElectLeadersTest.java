@@ -22,7 +22,7 @@ class ElectLeadersTest {
 
   private Decision<ElectLeadersResponse> elect(ElectLeadersRequest.Type type, @Nullable String topic,
       @Nullable Integer partition) {
-    return cluster.run(cluster.control.administer(new ElectLeadersRequest(type, topic, partition)));
+    return cluster.elect(new ElectLeadersRequest(type, topic, partition));
   }
 
   private ElectLeadersResponse elected(ElectLeadersRequest.Type type, @Nullable String topic,

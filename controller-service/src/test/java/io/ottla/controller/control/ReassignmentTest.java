@@ -254,8 +254,7 @@ class ReassignmentTest {
         Map.of("min.insync.replicas", java.util.Optional.of("1")), false)));
     cluster.alter(pair, 0, 1);
     cluster.kill(1);
-    cluster.run(cluster.control
-        .administer(new ElectLeadersRequest(ElectLeadersRequest.Type.UNCLEAN, "pair", 0)));
+    cluster.elect(new ElectLeadersRequest(ElectLeadersRequest.Type.UNCLEAN, "pair", 0));
     run(List.of(new Target("pair", 0, List.of(2))));
     assertThat(cluster.partition(pair, 0).removing()).containsExactly(1);
     cluster.alter(pair, 0, 2);

@@ -69,8 +69,7 @@ class RecoveryControlTest {
   }
 
   private ElectLeadersResponse electUncleanly() {
-    return cluster
-        .run(cluster.control.administer(new ElectLeadersRequest(ElectLeadersRequest.Type.UNCLEAN, "orders", 0)))
+    return cluster.elect(new ElectLeadersRequest(ElectLeadersRequest.Type.UNCLEAN, "orders", 0))
         .value().orElseThrow();
   }
 

@@ -356,8 +356,7 @@ final class RecoveryLife {
 
   private void electUncleanly() {
     for (TopicImage topic : cluster.image().topics()) {
-      cluster.run(
-          cluster.control.administer(new ElectLeadersRequest(ElectLeadersRequest.Type.UNCLEAN, topic.name(), null)));
+      cluster.elect(new ElectLeadersRequest(ElectLeadersRequest.Type.UNCLEAN, topic.name(), null));
     }
   }
 

@@ -16,6 +16,8 @@ import io.ottla.common.metadata.settings.ClusterConfigs;
 import io.ottla.common.wire.admin.AlterTopicConfigsRequest;
 import io.ottla.common.wire.admin.CreateTopicRequest;
 import io.ottla.common.wire.admin.CreateTopicResponse;
+import io.ottla.common.wire.admin.ElectLeadersRequest;
+import io.ottla.common.wire.admin.ElectLeadersResponse;
 import io.ottla.common.wire.broker.ReportLogsRequest;
 import io.ottla.common.wire.broker.RestartClass;
 import io.ottla.controller.control.AlterPartitionCommand.Member;
@@ -161,6 +163,11 @@ final class TestCluster {
     }
     Decision<Integer> decision = control.electAutomatically(equalLogs(), nowMs);
     return PeriodicChange.unlessEmpty(decision.records(), decision.cause());
+  }
+
+  /** Handles an operator's request, for which all brokers report equal logs. */
+  Decision<ElectLeadersResponse> elect(ElectLeadersRequest request) {
+    return run(control.elect(request, equalLogs()));
   }
 
   private LogSurvey equalLogs() {
