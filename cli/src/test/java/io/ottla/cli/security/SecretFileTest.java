@@ -36,10 +36,9 @@ class SecretFileTest {
   }
 
   @Test
-  void aNodeSecretWithAByteOrderMarkMatchesNodesOfBothReleases() throws IOException {
+  void aByteOrderMarkIsNotPartOfANodeSecret() throws IOException {
     assertThat(SecretFile.nodeSecrets(List.of(file("\uFEFFsecret\r\n", "UTF-8"))).all())
-        .map(secret -> new String(secret.key().getEncoded(), StandardCharsets.UTF_8)).containsExactly("secret",
-            "\uFEFFsecret");
+        .map(secret -> new String(secret.key().getEncoded(), StandardCharsets.UTF_8)).containsExactly("secret");
   }
 
   @ParameterizedTest

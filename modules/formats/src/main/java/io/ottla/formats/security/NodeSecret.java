@@ -32,12 +32,7 @@ public record NodeSecret(SecretKeySpec key) {
 
   /** Parses the content of a secret file for a client, which leaves it to the node to reject a secret. */
   public static List<NodeSecret> parseUnvalidated(String file) {
-    List<String> lines = lines(file);
-    if (lines.size() == 1 && file.startsWith(BYTE_ORDER_MARK + lines.getFirst())) {
-      // Older nodes treat the mark as part of the secret, and must be accepted during a rolling upgrade.
-      lines = List.of(lines.getFirst(), BYTE_ORDER_MARK + lines.getFirst());
-    }
-    return lines.stream().map(line -> line.getBytes(StandardCharsets.UTF_8))
+    return lines(file).stream().map(line -> line.getBytes(StandardCharsets.UTF_8))
         .map(bytes -> new NodeSecret(new SecretKeySpec(bytes, Hmac.ALGORITHM))).toList();
   }
 

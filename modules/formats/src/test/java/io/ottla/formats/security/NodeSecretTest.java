@@ -17,12 +17,8 @@ class NodeSecretTest {
 
   @Test
   void aByteOrderMarkAndLineEndsAreNotPartOfASecret() {
+    assertThat(parse("\uFEFF" + ONE + "\r\n")).containsExactly(ONE);
     assertThat(parse("\uFEFF" + TWO + "\r\n" + ONE + "\r\n")).containsExactly(TWO, ONE);
     assertThat(parse(TWO + "\n\uFEFF" + ONE + "\n")).containsExactly(TWO, ONE);
-  }
-
-  @Test
-  void aFileWithAByteOrderMarkStillMatchesNodesThatKeepTheMark() {
-    assertThat(parse("\uFEFF" + ONE + "\r\n")).containsExactly(ONE, "\uFEFF" + ONE);
   }
 }
