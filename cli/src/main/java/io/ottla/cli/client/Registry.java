@@ -3,6 +3,7 @@ package io.ottla.cli.client;
 import com.fasterxml.jackson.databind.JsonNode;
 import io.ottla.cli.terminal.CommandFailure;
 import io.ottla.cli.terminal.ExitCode;
+import io.ottla.formats.Backoff;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.function.Supplier;
@@ -12,8 +13,7 @@ import org.jspecify.annotations.Nullable;
 public final class Registry {
   /** Ottla's route for a consistent snapshot of all that the user may read. */
   public static final String EXPORT = "/schemas/export";
-  private static final long FIRST_PAUSE_MS = 100;
-  private static final long LONGEST_PAUSE_MS = 2000;
+  private static final Backoff BACKOFF = new Backoff(100, 2000);
 
   private final ClusterClient client;
   private final Duration retryFor;
@@ -60,7 +60,7 @@ public final class Registry {
 
   private Reply retried(Supplier<Reply> request) {
     long startNs = System.nanoTime();
-    for (long pauseMs = FIRST_PAUSE_MS;; pauseMs = Math.min(LONGEST_PAUSE_MS, 2 * pauseMs)) {
+    for (long pauseMs = BACKOFF.firstMs();; pauseMs = BACKOFF.nextMs(pauseMs)) {
       Reply reply = request.get();
       if ((reply.status() != 429 && reply.status() != 503) || System.nanoTime() - startNs >= retryFor.toNanos()) {
         return reply;

@@ -7,6 +7,7 @@ import io.ottla.cli.client.LineStream;
 import io.ottla.cli.terminal.CommandFailure;
 import io.ottla.cli.terminal.Console;
 import io.ottla.cli.terminal.ExitCode;
+import io.ottla.formats.Backoff;
 import java.io.IOException;
 import java.net.URI;
 import java.time.Duration;
@@ -23,8 +24,7 @@ final class TailRun {
   private static final int MISSED_KEEPALIVES = 3;
   private static final long SHORTEST_KEEPALIVE_MS = 1000;
   private static final long LONGEST_KEEPALIVE_MS = 5000;
-  private static final long FIRST_PAUSE_MS = 50;
-  private static final long LONGEST_PAUSE_MS = 1000;
+  private static final Backoff BACKOFF = new Backoff(50, 1000);
   private final Console console;
   private final ClusterClient client;
   private final Call call;
@@ -88,7 +88,7 @@ final class TailRun {
 
   private void follow() throws InterruptedException {
     client.refreshBrokers();
-    long pauseMs = FIRST_PAUSE_MS;
+    long pauseMs = BACKOFF.firstMs();
     for (URI server = client.servers().getFirst();; server = after(server)) {
       Call request = events.lastId().isEmpty() ? call : call.with("Last-Event-ID", events.lastId());
       long openedNs = System.nanoTime();
@@ -103,10 +103,10 @@ final class TailRun {
       }
       if (output.isOver())
         return;
-      if (System.nanoTime() - openedNs > TimeUnit.MILLISECONDS.toNanos(LONGEST_PAUSE_MS))
-        pauseMs = FIRST_PAUSE_MS;
+      if (System.nanoTime() - openedNs > TimeUnit.MILLISECONDS.toNanos(BACKOFF.maxMs()))
+        pauseMs = BACKOFF.firstMs();
       Thread.sleep(pauseMs);
-      pauseMs = Math.min(LONGEST_PAUSE_MS, pauseMs * 2);
+      pauseMs = BACKOFF.nextMs(pauseMs);
     }
   }
 

@@ -14,6 +14,7 @@ import io.ottla.cli.client.TypedParts;
 import io.ottla.cli.terminal.CommandFailure;
 import io.ottla.cli.terminal.ExitCode;
 import io.ottla.cli.terminal.Json;
+import io.ottla.formats.Backoff;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.Collections;
@@ -30,8 +31,7 @@ import org.jspecify.annotations.Nullable;
 final class LeaseClient {
   static final Duration FOREVER = Duration.ofDays(36_500);
   private static final Duration SHORTEST_ATTEMPT = Duration.ofSeconds(1);
-  private static final long FIRST_BACKOFF_MS = 50;
-  private static final int MAX_DOUBLINGS = 4;
+  private static final Backoff BACKOFF = new Backoff(50, 800);
   private static final Duration POLICY_MAX_AGE = Duration.ofSeconds(1);
   private final ClusterClient client;
   private final QueueAddress queue;
@@ -232,7 +232,7 @@ final class LeaseClient {
         throw new RetriesExhausted(retryLimit, reason);
       if (retrying.compareAndSet(false, true))
         warnings.accept("retrying: " + reason);
-      Thread.sleep(FIRST_BACKOFF_MS << Math.min(attempt, MAX_DOUBLINGS));
+      Thread.sleep(BACKOFF.pauseMs(attempt));
     }
   }
 

@@ -12,6 +12,7 @@ import com.tngtech.archunit.core.importer.ImportOption;
 import com.tngtech.archunit.junit.AnalyzeClasses;
 import com.tngtech.archunit.junit.ArchTest;
 import com.tngtech.archunit.lang.ArchRule;
+import io.ottla.formats.security.Digests;
 import java.net.URLDecoder;
 import java.net.URLEncoder;
 import java.time.Duration;
@@ -30,7 +31,8 @@ class MetadataArchitectureTest {
       "java.util", "java.util.function", "java.util.stream", "java.io", "java.math", "java.nio", "java.nio.charset",
       "java.security", "org.jspecify..", "org.pcollections..", "com.fasterxml.jackson..", "io.ottla.common.id",
       "io.ottla.common.metadata..", "io.ottla.common.security", "io.ottla.common.text")
-      .or(belongToAnyOf(Duration.class, DateTimeParseException.class, URLEncoder.class, URLDecoder.class)));
+      .or(belongToAnyOf(Duration.class, DateTimeParseException.class, URLEncoder.class, URLDecoder.class,
+          Digests.class)));
 
   @ArchTest
   static final ArchRule touchesNoClockChanceOrThread = noClasses().should().dependOnClassesThat()

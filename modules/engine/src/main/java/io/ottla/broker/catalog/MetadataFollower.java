@@ -7,6 +7,7 @@ import io.ottla.common.metadata.MetadataImage;
 import io.ottla.common.metadata.MetadataReplayException;
 import io.ottla.common.metadata.json.ImageSnapshot;
 import io.ottla.common.metadata.json.MetadataJson;
+import io.ottla.formats.Backoff;
 import java.io.IOException;
 import java.util.List;
 import java.util.concurrent.CountDownLatch;
@@ -36,8 +37,7 @@ public final class MetadataFollower implements AutoCloseable {
    */
   private static final int MISSING_WAIT_MS = 50;
   /** The initial back-off. It applies from the second failure; the first retry is immediate. */
-  private static final long SECOND_RETRY_MS = 20;
-  private static final long MAX_RETRY_MS = 1_000;
+  private static final Backoff BACKOFF = new Backoff(20, 1_000);
   /**
    * The number of consecutive unreadable snapshots after which the broker fails. A single controller may have a corrupt
    * snapshot, but this many failures mean that this broker cannot read the format.
@@ -81,7 +81,7 @@ public final class MetadataFollower implements AutoCloseable {
           retryMs = 0;
         } else {
           pause(retryMs);
-          retryMs = Math.clamp(2 * retryMs, SECOND_RETRY_MS, MAX_RETRY_MS);
+          retryMs = BACKOFF.nextMs(retryMs);
         }
       } catch (InterruptedException e) {
         return;
