@@ -21,7 +21,7 @@ public record ThrottleRate(long bytesPerSecond, String setting) {
 
   /** Returns whether the metadata level guarantees that all brokers take part in the throttle. */
   public static boolean isSupported(MetadataImage image) {
-    return image.level() >= ThrottleConfigs.RATE.level();
+    return image.level() >= MetadataLevel.RELEASE_0_3;
   }
 
   private static ThrottleRate of(MetadataImage image, int brokerId, ConfigKey override) {

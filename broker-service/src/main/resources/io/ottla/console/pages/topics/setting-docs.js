@@ -29,22 +29,22 @@ export const SETTING_DOCS = {
     choices: [],
   },
   "confluent.key.schema.validation": {
-    description: "Confluent's name: `true` raises `key.schema.validation` from `none` to `id`. Requires metadata level 4.",
+    description: "Confluent's name: `true` raises `key.schema.validation` from `none` to `id`.",
     values: "true or false",
     choices: ["true", "false"],
   },
   "confluent.key.subject.name.strategy": {
-    description: "Confluent's name, which applies if `key.subject.name.strategy` is `TOPIC_NAME`. Requires metadata level 5.",
+    description: "Confluent's name, which applies if `key.subject.name.strategy` is `TOPIC_NAME`.",
     values: "one of io.confluent.kafka.serializers.subject.TopicNameStrategy, io.confluent.kafka.serializers.subject.RecordNameStrategy, io.confluent.kafka.serializers.subject.TopicRecordNameStrategy",
     choices: ["io.confluent.kafka.serializers.subject.TopicNameStrategy", "io.confluent.kafka.serializers.subject.RecordNameStrategy", "io.confluent.kafka.serializers.subject.TopicRecordNameStrategy"],
   },
   "confluent.value.schema.validation": {
-    description: "Confluent's name: `true` raises `value.schema.validation` from `none` to `id`. Requires metadata level 4.",
+    description: "Confluent's name: `true` raises `value.schema.validation` from `none` to `id`.",
     values: "true or false",
     choices: ["true", "false"],
   },
   "confluent.value.subject.name.strategy": {
-    description: "Confluent's name, which applies if `value.subject.name.strategy` is `TOPIC_NAME`. Requires metadata level 5.",
+    description: "Confluent's name, which applies if `value.subject.name.strategy` is `TOPIC_NAME`.",
     values: "one of io.confluent.kafka.serializers.subject.TopicNameStrategy, io.confluent.kafka.serializers.subject.RecordNameStrategy, io.confluent.kafka.serializers.subject.TopicRecordNameStrategy",
     choices: ["io.confluent.kafka.serializers.subject.TopicNameStrategy", "io.confluent.kafka.serializers.subject.RecordNameStrategy", "io.confluent.kafka.serializers.subject.TopicRecordNameStrategy"],
   },
@@ -79,12 +79,12 @@ export const SETTING_DOCS = {
     choices: [],
   },
   "idempotency.max.keys": {
-    description: "The maximum number of idempotency keys that a partition stores. Beyond it, the partition evicts the oldest key of the user with the most keys. The default does not apply to keys within `idempotency.min.window.ms`. Requires metadata level 3.",
+    description: "The maximum number of idempotency keys that a partition stores. Beyond it, the partition evicts the oldest key of the user with the most keys. The default does not apply to keys within `idempotency.min.window.ms`.",
     values: "an integer from 1 to 2147483647 (keys)",
     choices: [],
   },
   "idempotency.window.ms": {
-    description: "How long after a request with an `Idempotency-Key` a retry is recognized. Requires metadata level 3.",
+    description: "How long after a request with an `Idempotency-Key` a retry is recognized.",
     values: "an integer of at least 1 (milliseconds)",
     choices: [],
   },
@@ -94,17 +94,17 @@ export const SETTING_DOCS = {
     choices: [],
   },
   "key.schema.validation": {
-    description: "With `id`, each key needs the schema id of a live version of its subject. With `full`, it must also decode completely. With either, the broker encodes and decodes JSON. Requires metadata level 4.",
+    description: "With `id`, each key needs the schema id of a live version of its subject. With `full`, it must also decode completely. With either, the broker encodes and decodes JSON.",
     values: "one of none, id, full",
     choices: ["none", "id", "full"],
   },
   "key.schema.version": {
-    description: "The version of their subject with which the broker encodes keys. With a number, a new version does not change their bytes and partitions. Requires metadata level 5.",
+    description: "The version of their subject with which the broker encodes keys. With a number, a new version does not change their bytes and partitions.",
     values: "latest or a version number",
     choices: [],
   },
   "key.subject.name.strategy": {
-    description: "The subject of a key: `TOPIC-key`, the record's full name, or `TOPIC-` and that name. Requires metadata level 4.",
+    description: "The subject of a key: `TOPIC-key`, the record's full name, or `TOPIC-` and that name.",
     values: "one of TOPIC_NAME, RECORD_NAME, TOPIC_RECORD_NAME",
     choices: ["TOPIC_NAME", "RECORD_NAME", "TOPIC_RECORD_NAME"],
   },
@@ -184,7 +184,7 @@ export const SETTING_DOCS = {
     choices: ["true", "false"],
   },
   "read.only": {
-    description: "Whether the leaders reject all writes of clients. Open transactions can still end. Requires metadata level 5.",
+    description: "Whether the leaders reject all writes of clients. Open transactions can still end.",
     values: "true or false",
     choices: ["true", "false"],
   },
@@ -229,7 +229,7 @@ export const SETTING_DOCS = {
     choices: ["true", "false"],
   },
   "replica.balance.enable": {
-    description: "Whether the controller may move the topic's replicas to balance load or racks. Lost replicas are replaced regardless. A manual assignment sets `false`. Requires metadata level 4.",
+    description: "Whether the controller may move the topic's replicas to balance load or racks. Lost replicas are replaced regardless. A manual assignment sets `false`.",
     values: "true or false",
     choices: ["true", "false"],
   },
@@ -244,7 +244,7 @@ export const SETTING_DOCS = {
     choices: [],
   },
   "retention.queue.grace.ms": {
-    description: "How much longer `retention.ms` and compaction keep a record that a queue or subscription has not settled. Requires metadata level 4. An upgrade to that level sets the cluster-wide default to 0.",
+    description: "How much longer `retention.ms` and compaction keep a record that a queue or subscription has not settled.",
     values: "an integer of at least 0 (milliseconds)",
     choices: [],
   },
@@ -279,12 +279,12 @@ export const SETTING_DOCS = {
     choices: ["", "none", "last-known-leader"],
   },
   "value.schema.validation": {
-    description: "With `id`, each value needs the schema id of a live version of its subject. With `full`, it must also decode completely. With either, the broker encodes and decodes JSON. Requires metadata level 4.",
+    description: "With `id`, each value needs the schema id of a live version of its subject. With `full`, it must also decode completely. With either, the broker encodes and decodes JSON.",
     values: "one of none, id, full",
     choices: ["none", "id", "full"],
   },
   "value.subject.name.strategy": {
-    description: "The subject of a value: `TOPIC-value`, the record's full name, or `TOPIC-` and that name. Requires metadata level 4.",
+    description: "The subject of a value: `TOPIC-value`, the record's full name, or `TOPIC-` and that name.",
     values: "one of TOPIC_NAME, RECORD_NAME, TOPIC_RECORD_NAME",
     choices: ["TOPIC_NAME", "RECORD_NAME", "TOPIC_RECORD_NAME"],
   },

@@ -1,6 +1,5 @@
 package io.ottla.common.metadata.settings;
 
-import io.ottla.common.metadata.MetadataLevel;
 import java.util.List;
 
 /** The cluster-wide settings of automatic repair and balancing. */
@@ -10,9 +9,8 @@ public final class BalanceConfigs {
   public static final String AUTO = "auto";
 
   public static final ConfigKey MODE = ConfigKey.choice("replica.balance.mode", "replica.balance.mode", AUTO,
-      "`repair` replaces lost replicas and restores the spread over racks. `auto` also evens out load. An upgrade to "
-          + "metadata level 4 sets `off`.",
-      OFF, REPAIR, AUTO).since(MetadataLevel.RELEASE_0_3);
+      "`repair` replaces lost replicas and restores the spread over racks. `auto` also evens out load.",
+      OFF, REPAIR, AUTO);
   public static final ConfigKey BROKER_LOST_MS = number("replica.balance.broker.lost.ms", 1_800_000, 1_000,
       Long.MAX_VALUE, "milliseconds", "How long a broker is fenced before its replicas are replaced.");
   public static final ConfigKey THRESHOLD_PERCENT = number("replica.balance.threshold.percent", 10, 0, 100, "percent",
@@ -29,6 +27,6 @@ public final class BalanceConfigs {
   }
 
   private static ConfigKey number(String name, long defaultValue, long min, long max, String unit, String meaning) {
-    return ConfigKey.number(name, name, defaultValue, min, max, unit, meaning).since(MetadataLevel.RELEASE_0_3);
+    return ConfigKey.number(name, name, defaultValue, min, max, unit, meaning);
   }
 }

@@ -1,6 +1,5 @@
 package io.ottla.common.metadata.settings;
 
-import io.ottla.common.metadata.MetadataLevel;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
@@ -22,7 +21,7 @@ public final class BrokerConfigs {
           "The minimum time between two attempts to renew a Kerberos ticket."),
       ConfigKey.ratio(JITTER, JITTER, "0.05", "The random share that is added to a Kerberos ticket's renewal time."),
       ConfigKey.ratio(WINDOW, WINDOW, "0.8", "The share of a Kerberos ticket's lifetime after which it is renewed."))
-      .map(key -> key.withoutEffect("Ottla does not support Kerberos").since(MetadataLevel.RELEASE_0_3)).toList();
+      .map(key -> key.withoutEffect("Ottla does not support Kerberos")).toList();
   private static final List<ConfigKey> KEYS =
       Stream.concat(Stream.of(ThrottleConfigs.FOLLOWER_RATE, ThrottleConfigs.LEADER_RATE), KERBEROS.stream()).toList();
 
@@ -32,11 +31,6 @@ public final class BrokerConfigs {
   /** Returns the settings that clients can set, sorted by name. */
   public static List<ConfigKey> all() {
     return KEYS;
-  }
-
-  /** Returns the settings that clients can set at this metadata level, sorted by name. */
-  public static List<ConfigKey> supported(int level) {
-    return KEYS.stream().filter(key -> key.level() <= level).toList();
   }
 
   /** Finds a setting that clients can set. */

@@ -1,6 +1,5 @@
 package io.ottla.common.metadata.settings;
 
-import io.ottla.common.metadata.MetadataLevel;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
@@ -20,7 +19,7 @@ public final class ClusterConfigs {
   public static final String DEFAULT_REPLICATION_FACTOR = "default.replication.factor";
   /** The partition count of a topic that is created without specifying one. */
   public static final String NUM_PARTITIONS = "num.partitions";
-  /** Whether a topic is created on first use. It is stored only at metadata level 3, and is false if absent. */
+  /** Whether a topic is created on first use. It is false if absent. */
   public static final String AUTO_CREATE_TOPICS = "auto.create.topics.enable";
   /** The partition count with which the offsets topic is created. */
   public static final String OFFSETS_TOPIC_NUM_PARTITIONS = "offsets.topic.num.partitions";
@@ -45,53 +44,47 @@ public final class ClusterConfigs {
   /** Whether Kafka consumers may fetch from a follower in their rack (KIP-392). */
   public static final ConfigKey REPLICA_SELECTOR = ConfigKey.choice("replica.selector", "replica.selector", "rack",
       "The replica that serves a Kafka consumer with client.rack: an in-sync replica in its rack, or the leader.",
-      "rack", "leader").since(MetadataLevel.RELEASE_0_3);
+      "rack", "leader");
 
   public static final ConfigKey SCHEMA_REGISTRY_MAX_BYTES = ConfigKey.number("schema.registry.max.bytes",
       "schema.registry.max.bytes", 32 * 1024 * 1024, 0, Long.MAX_VALUE, "bytes",
       "The size of the schema registry, which every node holds on its heap. A schema counts as its text plus about "
-          + "800 bytes.")
-      .since(MetadataLevel.RELEASE_0_3);
+          + "800 bytes.");
 
   public static final ConfigKey COUNT_MAP_ENTRIES = ConfigKey.flag("schema.registry.count.map.entries",
       "schema.registry.count.map.entries",
       "Whether the message paths of a .proto file that is registered from now on count the entry types of maps, as "
-          + "generated code does.")
-      .since(MetadataLevel.RELEASE_0_4);
+          + "generated code does.");
 
   public static final ConfigKey FIRST_MESSAGE_MAX_ID = ConfigKey.number("schema.registry.first.message.max.id",
       "schema.registry.first.message.max.id", 0, 0, Integer.MAX_VALUE, "a schema id",
       "The highest id of a Protobuf version whose own first message is the default for values, instead of the default "
-          + "message of the earlier versions.")
-      .since(MetadataLevel.RELEASE_0_4);
+          + "message of the earlier versions.");
 
   public static final ConfigKey UNNAMED_RETRY_ORDER = ConfigKey.flag("unnamed.client.retry.order.enable",
       "unnamed.client.retry.order.enable",
       "Whether the broker waits for the retries of every Kafka producer that sends no library name and is not "
-          + "idempotent, to keep its batches in order.")
-      .since(MetadataLevel.RELEASE_0_4);
+          + "idempotent, to keep its batches in order.");
 
   public static final ConfigKey SHARE_RETENTION_HOLD = ConfigKey.flag("share.retention.hold.enable",
       "share.retention.hold.enable",
-      "Whether retention and compaction wait for the queues that share consumers create from now on.")
-      .since(MetadataLevel.RELEASE_0_4);
+      "Whether retention and compaction wait for the queues that share consumers create from now on.");
 
   public static final ConfigKey DELETE_TOPIC_ENABLE = ConfigKey.flag("delete.topic.enable", "delete.topic.enable", true,
-      "Whether topics can be deleted. The setting also applies to super users.").since(MetadataLevel.RELEASE_0_4);
+      "Whether topics can be deleted. The setting also applies to super users.");
 
   /** Rejects a number of seconds, which would remove every consumer from its group. */
   private static final int MIN_TIMEOUT_MS = 1_000;
 
-  /** The settings that keep their values from the cluster's first start below metadata level 5. */
-  private static final Set<String> DYNAMIC_FROM_LEVEL_5 = Set.of(MIN_INSYNC_REPLICAS, OFFSETS_RETENTION_MINUTES,
+  /** The dynamic settings on which the guarantees for producers and consumer groups depend. */
+  private static final Set<String> GUARANTEES = Set.of(MIN_INSYNC_REPLICAS, OFFSETS_RETENTION_MINUTES,
       GROUP_CONSUMER_SESSION_TIMEOUT_MS, CONSUMER_INSTANCE_TIMEOUT_MS);
 
   /** The dynamic settings that have a built-in default and exist only for the whole cluster. */
   private static final List<ConfigKey> KEYS = Stream.concat(BalanceConfigs.KEYS.stream(), Stream.of(REPLICA_SELECTOR,
       ThrottleConfigs.RATE, SCHEMA_REGISTRY_MAX_BYTES, COUNT_MAP_ENTRIES, FIRST_MESSAGE_MAX_ID, UNNAMED_RETRY_ORDER,
       SHARE_RETENTION_HOLD, DegradationConfigs.ENABLE, DegradationConfigs.LATENCY_MS, DELETE_TOPIC_ENABLE,
-      ConfigKey.flag(AUTO_CREATE_TOPICS, AUTO_CREATE_TOPICS, "Whether a topic is created on first use.")
-          .since(MetadataLevel.KAFKA_PROTOCOL)))
+      ConfigKey.flag(AUTO_CREATE_TOPICS, AUTO_CREATE_TOPICS, "Whether a topic is created on first use.")))
       .toList();
 
   private ClusterConfigs() {
@@ -102,19 +95,10 @@ public final class ClusterConfigs {
     return KEYS;
   }
 
-  /** Returns the definitions of the cluster-only settings that this metadata level supports. */
-  public static List<ConfigKey> supported(int level) {
-    return KEYS.stream().filter(key -> key.level() <= level).toList();
-  }
-
-  /** Returns whether a setting can be changed while the cluster is running, at the highest metadata level. */
+  /** Returns whether a setting can be changed while the cluster is running. */
   public static boolean isDynamic(String name) {
     return name.equals(NUM_PARTITIONS) || name.equals(DEFAULT_REPLICATION_FACTOR) || key(name).isPresent()
-        || DYNAMIC_FROM_LEVEL_5.contains(name);
-  }
-
-  public static boolean isReadOnly(String name, int level) {
-    return !isDynamic(name) || (level < MetadataLevel.RELEASE_0_4 && DYNAMIC_FROM_LEVEL_5.contains(name));
+        || GUARANTEES.contains(name);
   }
 
   /**
@@ -122,26 +106,16 @@ public final class ClusterConfigs {
    * replace all other settings, must not weaken the cluster's guarantees as a side effect.
    */
   public static boolean changesOnlyByName(String name) {
-    return DYNAMIC_FROM_LEVEL_5.contains(name) || name.equals(DELETE_TOPIC_ENABLE.name())
+    return GUARANTEES.contains(name) || name.equals(DELETE_TOPIC_ENABLE.name())
         || name.startsWith(LogLevels.PREFIX);
   }
 
   /** Returns the names of the dynamic settings, unless they {@link #changesOnlyByName}. */
   public static Set<String> dynamicNames() {
-    return dynamicNames(MetadataLevel.RELEASE_0_5);
-  }
-
-  /** Returns the names of the dynamic settings at this metadata level, unless they {@link #changesOnlyByName}. */
-  public static Set<String> dynamicNames(int level) {
     return Stream.concat(Stream.of(NUM_PARTITIONS, DEFAULT_REPLICATION_FACTOR),
         Stream.concat(KEYS.stream(), TopicConfigs.all().values().stream()).map(ConfigKey::clusterName))
-        .filter(name -> isDynamic(name) && !changesOnlyByName(name) && isSupported(name, level))
+        .filter(name -> isDynamic(name) && !changesOnlyByName(name))
         .collect(Collectors.toUnmodifiableSet());
-  }
-
-  /** Returns whether a cluster with this metadata level may store the setting. */
-  public static boolean isSupported(String name, int level) {
-    return key(name).map(key -> key.level() <= level).orElse(true);
   }
 
   /** Returns a valid value of a dynamic setting in the canonical form in which it is stored. */
@@ -165,7 +139,7 @@ public final class ClusterConfigs {
 
   /** The settings of consumer groups have no {@link #key}, because the cluster always stores their values. */
   private static Optional<ConfigKey> syntax(String name) {
-    return key(name).or(() -> Optional.of(name).filter(DYNAMIC_FROM_LEVEL_5::contains)
+    return key(name).or(() -> Optional.of(name).filter(GUARANTEES::contains)
         .map(_ -> ConfigKey.count(name, name.endsWith(".ms") ? MIN_TIMEOUT_MS : 1)));
   }
 }

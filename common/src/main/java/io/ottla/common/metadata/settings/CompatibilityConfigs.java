@@ -1,6 +1,5 @@
 package io.ottla.common.metadata.settings;
 
-import io.ottla.common.metadata.MetadataLevel;
 import java.util.List;
 import java.util.stream.Stream;
 
@@ -28,7 +27,7 @@ final class CompatibilityConfigs {
         ConfigKey.pattern("message.format.version", "log.message.format.version", "3.0-IV1",
             "\\d{1,2}(\\.\\d{1,2}){1,3}(-IV\\d)?", "a Kafka version such as 3.0-IV1",
             "The record format that Kafka 3 writes.").withoutEffect(ONE_FORMAT))
-        .map(key -> key.since(MetadataLevel.RELEASE_0_3)).toList();
+        .toList();
   }
 
   private static ConfigKey compressionLevel(String codec, int defaultLevel, int min, int max) {

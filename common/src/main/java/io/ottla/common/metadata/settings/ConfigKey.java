@@ -1,6 +1,5 @@
 package io.ottla.common.metadata.settings;
 
-import io.ottla.common.metadata.MetadataLevel;
 import java.math.BigDecimal;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -24,17 +23,11 @@ import org.jspecify.annotations.Nullable;
  * @param withoutEffect the reason why the setting is accepted but ignored, or null if it has an effect
  * @param type the type of the value, as clients see it
  * @param syntax the validator for values
- * @param level the lowest metadata level at which all nodes know the setting, so that it may be stored
  */
 public record ConfigKey(String name, String clusterName, String defaultValue, String expected, String meaning,
-    @Nullable String withoutEffect, Type type, Syntax syntax, int level) {
+    @Nullable String withoutEffect, Type type, Syntax syntax) {
   private static final int MAX_DISPLAY_LENGTH = 100;
   private static final int MAX_NUMBER_LENGTH = 100;
-
-  private ConfigKey(String name, String clusterName, String defaultValue, String expected, String meaning,
-      @Nullable String withoutEffect, Type type, Syntax syntax) {
-    this(name, clusterName, defaultValue, expected, meaning, withoutEffect, type, syntax, MetadataLevel.FIRST);
-  }
 
   /** The types of values, under the names of Kafka's {@code ConfigDef.Type}. */
   public enum Type {
@@ -84,12 +77,7 @@ public record ConfigKey(String name, String clusterName, String defaultValue, St
 
   /** Returns a copy of this definition that is marked as accepted but ignored. */
   ConfigKey withoutEffect(String reason) {
-    return new ConfigKey(name, clusterName, defaultValue, expected, meaning, reason, type, syntax, level);
-  }
-
-  /** Returns a copy of this definition that exists only from the given metadata level. */
-  ConfigKey since(int firstLevel) {
-    return new ConfigKey(name, clusterName, defaultValue, expected, meaning, withoutEffect, type, syntax, firstLevel);
+    return new ConfigKey(name, clusterName, defaultValue, expected, meaning, reason, type, syntax);
   }
 
   /**

@@ -1,6 +1,5 @@
 package io.ottla.common.metadata.settings;
 
-import io.ottla.common.metadata.MetadataLevel;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
@@ -20,12 +19,10 @@ public final class GroupConfigs {
 
   public static final ConfigKey HEARTBEAT_INTERVAL = ConfigKey.number("consumer.heartbeat.interval.ms",
       "group.consumer.heartbeat.interval.ms", 5_000, 5_000, 15_000, "milliseconds",
-      "The time between the heartbeats of the members with `group.protocol=consumer`.")
-      .since(MetadataLevel.RELEASE_0_3);
+      "The time between the heartbeats of the members with `group.protocol=consumer`.");
   public static final ConfigKey SESSION_TIMEOUT = ConfigKey.number("consumer.session.timeout.ms",
       ClusterConfigs.GROUP_CONSUMER_SESSION_TIMEOUT_MS, 45_000, 45_000, 60_000, "milliseconds",
-      "The time without a heartbeat after which a member with `group.protocol=consumer` is removed.")
-      .since(MetadataLevel.RELEASE_0_3);
+      "The time without a heartbeat after which a member with `group.protocol=consumer` is removed.");
 
   private static final List<ConfigKey> KEYS =
       Stream.concat(Stream.of(HEARTBEAT_INTERVAL, SESSION_TIMEOUT), ShareGroupConfigs.KEYS.stream())
@@ -38,11 +35,6 @@ public final class GroupConfigs {
   /** Returns all settings, sorted by name. */
   public static List<ConfigKey> all() {
     return KEYS;
-  }
-
-  /** Returns the settings that a cluster with this metadata level supports, sorted by name. */
-  public static List<ConfigKey> supported(int level) {
-    return KEYS.stream().filter(key -> key.level() <= level).toList();
   }
 
   /** Returns the validation error for a group id, or empty if a group can have this id. */

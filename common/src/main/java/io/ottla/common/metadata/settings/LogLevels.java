@@ -1,6 +1,5 @@
 package io.ottla.common.metadata.settings;
 
-import io.ottla.common.metadata.MetadataLevel;
 import java.util.Map;
 import java.util.Optional;
 import java.util.SortedMap;
@@ -46,8 +45,7 @@ public final class LogLevels {
 
   private static ConfigKey key(String name, String expected, String... levels) {
     return new ConfigKey(name, name, "", expected, "The level of this logger on all nodes.", null,
-        ConfigKey.Type.STRING, value -> Stream.of(levels).filter(value::equalsIgnoreCase).findFirst().orElse(null),
-        MetadataLevel.RELEASE_0_4);
+        ConfigKey.Type.STRING, value -> Stream.of(levels).filter(value::equalsIgnoreCase).findFirst().orElse(null));
   }
 
   /** Returns the valid levels among the cluster's settings, by logger. */

@@ -1,6 +1,5 @@
 package io.ottla.common.metadata.settings;
 
-import io.ottla.common.metadata.MetadataLevel;
 import java.util.List;
 import java.util.stream.Stream;
 
@@ -65,6 +64,6 @@ public final class RemoteConfigs {
             "The amount of newer data after which Kafka uploads a segment.").withoutEffect(NO_LAG),
         ConfigKey.number("remote.copy.lag.ms", "log.remote.copy.lag.ms", 0, -1, MAX, "milliseconds",
             "The age at which Kafka uploads a segment.").withoutEffect(NO_LAG))
-        .map(key -> key.since(MetadataLevel.RELEASE_0_3)).toList();
+        .toList();
   }
 }

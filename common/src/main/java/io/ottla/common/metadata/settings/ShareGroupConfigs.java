@@ -1,6 +1,5 @@
 package io.ottla.common.metadata.settings;
 
-import io.ottla.common.metadata.MetadataLevel;
 import io.ottla.common.metadata.TopicName;
 import io.ottla.common.metadata.queue.QueueDefinition;
 import io.ottla.common.metadata.queue.QueueOwner;
@@ -45,8 +44,7 @@ public record ShareGroupConfigs(Map<String, String> stored) {
   public static final ConfigKey LOCK_DURATION = number("share.record.lock.duration.ms", 30_000,
       QueueSettings.MIN_LEASE_MS, QueueSettings.MAX_LEASE_MS, "milliseconds", "The `lease_ms` of the group's queues.");
   public static final ConfigKey RENEW = ConfigKey.flag("share.renew.acknowledge.enable",
-      "share.renew.acknowledge.enable", true, "Whether share consumers may renew the lease of a record.")
-      .since(MetadataLevel.RELEASE_0_3);
+      "share.renew.acknowledge.enable", true, "Whether share consumers may renew the lease of a record.");
   public static final ConfigKey SESSION_TIMEOUT = number("share.session.timeout.ms", 45_000, 45_000, 60_000,
       "milliseconds", "The time without a heartbeat after which a share consumer is removed.");
 
@@ -66,21 +64,19 @@ public record ShareGroupConfigs(Map<String, String> stored) {
       .toList();
 
   private static ConfigKey number(String name, long defaultValue, long min, long max, String unit, String meaning) {
-    return ConfigKey.number(name, "group." + name, defaultValue, min, max, unit, meaning)
-        .since(MetadataLevel.RELEASE_0_3);
+    return ConfigKey.number(name, "group." + name, defaultValue, min, max, unit, meaning);
   }
 
   private static ConfigKey text(String name, String defaultValue, String expected, String meaning,
       ConfigKey.Syntax syntax) {
-    return new ConfigKey(name, name, defaultValue, expected, meaning, null, ConfigKey.Type.STRING, syntax,
-        MetadataLevel.RELEASE_0_3);
+    return new ConfigKey(name, name, defaultValue, expected, meaning, null, ConfigKey.Type.STRING, syntax);
   }
 
   /** Defines a setting that accepts only the value which describes the broker's behavior. */
   private static ConfigKey only(String name, ConfigKey.Type type, String value, String reason) {
     return new ConfigKey(name, name, value, value + ", because " + reason,
         "Always `" + value + "`, because " + reason + ".", null, type,
-        given -> given.equalsIgnoreCase(value) ? value : null, MetadataLevel.RELEASE_0_3);
+        given -> given.equalsIgnoreCase(value) ? value : null);
   }
 
   private static OptionalLong durationMs(String value) {

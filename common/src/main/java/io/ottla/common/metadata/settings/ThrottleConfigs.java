@@ -1,6 +1,5 @@
 package io.ottla.common.metadata.settings;
 
-import io.ottla.common.metadata.MetadataLevel;
 import java.util.Arrays;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -14,8 +13,7 @@ public final class ThrottleConfigs {
       "replica.recovery.max.bytes.per.second", 104_857_600, UNLIMITED, Long.MAX_VALUE,
       "bytes per second; -1 for no limit",
       "The maximum rate at which one broker sends, and at which it receives, the existing records of replicas that are "
-          + "being added or rebuilt. 0 pauses these copies.")
-      .since(MetadataLevel.RELEASE_0_3);
+          + "being added or rebuilt. 0 pauses these copies.");
   public static final ConfigKey LEADER_RATE = brokerRate("leader", "sends");
   public static final ConfigKey FOLLOWER_RATE = brokerRate("follower", "receives");
 
@@ -28,8 +26,7 @@ public final class ThrottleConfigs {
   private static ConfigKey brokerRate(String role, String verb) {
     String name = role + ".replication.throttled.rate";
     return ConfigKey.number(name, name, Long.MAX_VALUE, 0, Long.MAX_VALUE, "bytes per second",
-        "Overrides `" + RATE.name() + "` for the records that this broker " + verb + ".")
-        .since(MetadataLevel.RELEASE_0_3);
+        "Overrides `" + RATE.name() + "` for the records that this broker " + verb + ".");
   }
 
   /** Defines Kafka's list of a topic's throttled replicas, which Kafka's tools set together with the rates. */
@@ -39,7 +36,7 @@ public final class ThrottleConfigs {
         "`*`, or pairs of `partition:broker` separated by commas, in at most " + MAX_LIST_LENGTH + " characters",
         "The replicas that Kafka throttles at the " + role + ".",
         "brokers throttle every replica that is being added or rebuilt", ConfigKey.Type.LIST,
-        ThrottleConfigs::canonicalReplicas, MetadataLevel.RELEASE_0_3);
+        ThrottleConfigs::canonicalReplicas);
   }
 
   private static @Nullable String canonicalReplicas(String value) {

@@ -1,6 +1,5 @@
 package io.ottla.common.metadata.settings;
 
-import io.ottla.common.metadata.MetadataLevel;
 import io.ottla.common.text.NearestName;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -84,11 +83,6 @@ public final class TopicConfigs {
 
   public static Optional<ConfigKey> key(String name) {
     return Optional.ofNullable(KEYS.get(name));
-  }
-
-  /** Returns the definitions of the settings that a cluster with this metadata level supports, sorted by name. */
-  public static List<ConfigKey> supported(int level) {
-    return KEYS.values().stream().filter(key -> key.level() <= level).toList();
   }
 
   /** Finds a topic setting by the name of its cluster-wide default, such as {@code log.retention.ms}. */
@@ -203,11 +197,9 @@ public final class TopicConfigs {
         ConfigKey.number(IDEMPOTENCY_MAX_KEYS, IDEMPOTENCY_MAX_KEYS, 100_000, 1, MAX_INT, "keys",
             "The maximum number of idempotency keys that a partition stores. Beyond it, the partition evicts the "
                 + "oldest key of the user with the most keys. The default does not apply to keys within "
-                + "`idempotency.min.window.ms`. Requires metadata level 3.")
-            .since(MetadataLevel.KAFKA_PROTOCOL),
+                + "`idempotency.min.window.ms`."),
         ConfigKey.number(IDEMPOTENCY_WINDOW_MS, IDEMPOTENCY_WINDOW_MS, DAY_MS, 1, MAX, MILLIS,
-            "How long after a request with an `Idempotency-Key` a retry is recognized. Requires metadata level 3.")
-            .since(MetadataLevel.KAFKA_PROTOCOL),
+            "How long after a request with an `Idempotency-Key` a retry is recognized."),
         ConfigKey.number(INDEX_INTERVAL_BYTES, "log.index.interval.bytes", 4096, 0, MAX_INT, BYTES,
             "The number of log bytes between two entries of the offset index."),
         ConfigKey.number(MAX_COMPACTION_LAG_MS, "log.cleaner.max.compaction.lag.ms", MAX, 1, MAX, MILLIS,
@@ -233,22 +225,17 @@ public final class TopicConfigs {
         ConfigKey.flag(PREALLOCATE, "log.preallocate", "Whether a new segment file is preallocated at its full size.")
             .withoutEffect("files grow as records are written"),
         ConfigKey.flag(READ_ONLY, READ_ONLY,
-            "Whether the leaders reject all writes of clients. Open transactions can still end. Requires metadata "
-                + "level 5.")
-            .since(MetadataLevel.RELEASE_0_4),
+            "Whether the leaders reject all writes of clients. Open transactions can still end."),
         ConfigKey.flag(REPLICA_BALANCE_ENABLE, REPLICA_BALANCE_ENABLE, true,
             "Whether the controller may move the topic's replicas to balance load or racks. Lost replicas are replaced "
-                + "regardless. A manual assignment sets `false`. Requires metadata level 4.")
-            .since(MetadataLevel.RELEASE_0_3),
+                + "regardless. A manual assignment sets `false`."),
         ConfigKey.number(RETENTION_BYTES, "log.retention.bytes", -1, -1, MAX, "bytes; -1 for no limit",
             "The size limit of a partition. The oldest segment is deleted if the remaining segments total at least "
                 + "this size."),
         ConfigKey.number(RETENTION_MS, "log.retention.ms", 7 * DAY_MS, -1, MAX, "milliseconds; -1 for no limit",
             "The retention time. A segment is deleted when all of its records are older than this."),
         ConfigKey.number(RETENTION_QUEUE_GRACE_MS, ClusterConfigs.QUEUE_GRACE_MS, 7 * DAY_MS, 0, MAX, MILLIS,
-            "How much longer `retention.ms` and compaction keep a record that a queue or subscription has not settled. "
-                + "Requires metadata level 4. An upgrade to that level sets the cluster-wide default to 0.")
-            .since(MetadataLevel.RELEASE_0_3),
+            "How much longer `retention.ms` and compaction keep a record that a queue or subscription has not settled."),
         ConfigKey.number(SEGMENT_BYTES, "log.segment.bytes", 1 << 30, 1024, MAX_INT, BYTES,
             "The segment size at which the log rolls to a new segment. A larger batch gets its own segment."),
         ConfigKey.number(SEGMENT_INDEX_BYTES, "log.index.size.max.bytes", 10_485_760, 4, MAX_INT, BYTES,

@@ -1,6 +1,5 @@
 package io.ottla.common.metadata.settings;
 
-import io.ottla.common.metadata.MetadataLevel;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
@@ -100,36 +99,29 @@ public record TopicTyping(Rule key, Rule value, @Nullable Integer keyVersion) {
   private static ConfigKey confluentStrategy(RecordPart part) {
     String name = confluentStrategySetting(part);
     return ConfigKey.choice(name, name, SubjectNameStrategy.TOPIC_NAME.confluentClass(),
-        "Confluent's name, which applies if `" + strategySetting(part) + "` is `TOPIC_NAME`. "
-            + "Requires metadata level 5.",
+        "Confluent's name, which applies if `" + strategySetting(part) + "` is `TOPIC_NAME`.",
         Arrays.stream(SubjectNameStrategy.values()).map(SubjectNameStrategy::confluentClass).toArray(String[]::new));
   }
 
   static List<ConfigKey> definitions() {
     ConfigKey version = ConfigKey.pattern(KEY_VERSION, KEY_VERSION, "latest", "latest|" + VERSION_NUMBER,
         "latest or a version number", "The version of their subject with which the broker encodes keys. With a number, "
-            + "a new version does not change their bytes and partitions. Requires metadata level 5.");
-    return Stream.concat(
-        Arrays.stream(RecordPart.values()).flatMap(TopicTyping::definitions)
-            .map(key -> key.since(MetadataLevel.RELEASE_0_3)),
-        Stream.of(version, confluentStrategy(RecordPart.KEY), confluentStrategy(RecordPart.VALUE))
-            .map(key -> key.since(MetadataLevel.RELEASE_0_4)))
-        .toList();
+            + "a new version does not change their bytes and partitions.");
+    return Stream.concat(Arrays.stream(RecordPart.values()).flatMap(TopicTyping::definitions),
+        Stream.of(version, confluentStrategy(RecordPart.KEY), confluentStrategy(RecordPart.VALUE))).toList();
   }
 
   private static Stream<ConfigKey> definitions(RecordPart part) {
     String label = part.label();
-    String level = " Requires metadata level 4.";
     return Stream.of(
         ConfigKey.choice(validationSetting(part), validationSetting(part), "none",
             "With `id`, each " + label + " needs the schema id of a live version of its subject. With `full`, it must "
-                + "also decode completely. With either, the broker encodes and decodes JSON." + level,
+                + "also decode completely. With either, the broker encodes and decodes JSON.",
             "none", "id", "full"),
         ConfigKey.choice(strategySetting(part), strategySetting(part), SubjectNameStrategy.TOPIC_NAME.name(),
-            "The subject of a " + label + ": `TOPIC-" + label + "`, the record's full name, or `TOPIC-` and that name."
-                + level,
+            "The subject of a " + label + ": `TOPIC-" + label + "`, the record's full name, or `TOPIC-` and that name.",
             Arrays.stream(SubjectNameStrategy.values()).map(Enum::name).toArray(String[]::new)),
         ConfigKey.flag(confluentSetting(part), confluentSetting(part),
-            "Confluent's name: `true` raises `" + validationSetting(part) + "` from `none` to `id`." + level));
+            "Confluent's name: `true` raises `" + validationSetting(part) + "` from `none` to `id`."));
   }
 }

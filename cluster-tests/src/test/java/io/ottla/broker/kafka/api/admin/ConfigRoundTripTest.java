@@ -106,7 +106,7 @@ class ConfigRoundTripTest {
     cluster.createOffsetsTopic();
     Map<String, String> ofBroker = values(BROKER, "1");
 
-    for (String name : ClusterConfigs.dynamicNames(cluster.image().level())) {
+    for (String name : ClusterConfigs.dynamicNames()) {
       String value = Objects.requireNonNull(ofBroker.get(name), name);
       assertThat(cluster.errors(Requests.alterConfig(BROKER, "", SET, name, value))).as(name).isEmpty();
       assertThat(values(BROKER, "")).containsEntry(name, value);
