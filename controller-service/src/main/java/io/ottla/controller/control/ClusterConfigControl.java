@@ -99,6 +99,13 @@ final class ClusterConfigControl {
       throw new OttlaException(ErrorCode.INVALID_CONFIG,
           "Configuration replica.selector.class does not exist. Set replica.selector to rack or leader.");
     }
+    if (ClusterConfigs.REMOVED.contains(name)) {
+      if (value == null) {
+        return null; // a broker of release 0.4.0 resets it with all settings that a request does not name
+      }
+      throw ErrorCode.INVALID_CONFIG
+          .exception("Configuration " + name + " was removed in release 0.5.0; see docs/guides/upgrading.md.");
+    }
     if (!ClusterConfigs.isDynamic(name)) {
       throw new OttlaException(ErrorCode.INVALID_CONFIG,
           "Configuration " + name + (image.clusterConfig(name).isPresent()

@@ -8,7 +8,9 @@ import io.ottla.common.metadata.FeatureRange;
 import io.ottla.common.metadata.MetadataImage;
 import io.ottla.common.metadata.MetadataLevel;
 import io.ottla.common.metadata.MetadataRecord;
+import io.ottla.common.metadata.MetadataRecord.ConfigRecord;
 import io.ottla.common.metadata.MetadataRecord.FeatureLevel;
+import io.ottla.common.metadata.settings.ClusterConfigs;
 import io.ottla.common.security.User;
 import io.ottla.common.wire.admin.UpdateFeaturesRequest;
 import io.ottla.common.wire.admin.UpdateFeaturesResponse;
@@ -72,6 +74,8 @@ final class FeatureControl {
     List<MetadataRecord> records = new ArrayList<>(Migration.records(image));
     if (wanted >= MetadataLevel.RELEASE_0_5) {
       records.add(new FeatureLevel(MetadataLevel.FEATURE, wanted));
+      ClusterConfigs.REMOVED.stream().filter(name -> image.clusterConfig(name).isPresent())
+          .forEach(name -> records.add(new ConfigRecord(ConfigResource.CLUSTER, name, null)));
     }
     return records;
   }

@@ -3,11 +3,15 @@ package io.ottla.controller.control;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.ottla.common.error.ErrorCode;
+import io.ottla.common.metadata.ConfigResource;
 import io.ottla.common.metadata.FeatureRange;
 import io.ottla.common.metadata.MetadataLevel;
 import io.ottla.common.metadata.MetadataRecord;
+import io.ottla.common.metadata.MetadataRecord.ConfigRecord;
 import io.ottla.common.metadata.MetadataRecord.FeatureLevel;
 import io.ottla.common.metadata.MetadataRecord.UnregisterBroker;
+import io.ottla.common.wire.admin.AlterClusterConfigsRequest;
+import io.ottla.common.wire.admin.AlterTopicConfigsRequest.Change;
 import io.ottla.common.wire.admin.UpdateFeaturesRequest;
 import io.ottla.common.wire.admin.UpdateFeaturesResponse;
 import io.ottla.common.wire.admin.UpdateFeaturesResponse.Node;
@@ -101,5 +105,22 @@ class FeatureControlTest {
     assertThat(refused.error()).as("for which every version stops").contains(ErrorCode.INVALID_CONFIG);
     assertThat(reason(refused))
         .isEqualTo("Broker 7 supports metadata.level 1 to 5, and the cluster has 6: start another version.");
+  }
+
+  @Test
+  void aRemovedSettingCanOnlyBeResetAndIsStoredUntilTheLevelIsRaised() {
+    String hold = "share.retention.hold.enable";
+    String order = "unnamed.client.retry.order.enable";
+    append(List.of(new ConfigRecord(ConfigResource.CLUSTER, hold, "true"),
+        new ConfigRecord(ConfigResource.CLUSTER, order, "true")));
+    assertThat(control.nextPeriodicTask(0)).as("a downgrade needs the values").isEmpty();
+    assertThat(control.speculative().unusableConfigs(ConfigResource.CLUSTER)).isEmpty();
+    assertThat(reason(control.administer(new AlterClusterConfigsRequest(List.of(new Change(hold, "true")), false))))
+        .contains("was removed");
+    assertThat(control.administer(new AlterClusterConfigsRequest(List.of(new Change(hold, null)), false)).records())
+        .containsExactly(new ConfigRecord(ConfigResource.CLUSTER, hold, null));
+
+    update(6, false, CONTROLLER);
+    assertThat(control.speculative().configs(ConfigResource.CLUSTER)).containsOnlyKeys("durability");
   }
 }

@@ -38,6 +38,10 @@ public final class ClusterConfigs {
   /** The prefix of the cluster and broker settings in which the controller stores state. Clients do not see them. */
   public static final String HIDDEN_PREFIX = "ottla.";
 
+  /** The settings that release 0.4.0 may have stored, and that have no effect. Metadata level 6 deletes them. */
+  public static final List<String> REMOVED =
+      List.of("share.retention.hold.enable", "unnamed.client.retry.order.enable");
+
   /** The {@link #DURABILITY} mode in which a record counts as stored only after it is flushed to disk. */
   public static final String DURABILITY_SYNC = "sync";
 
@@ -61,15 +65,6 @@ public final class ClusterConfigs {
       "The highest id of a Protobuf version whose own first message is the default for values, instead of the default "
           + "message of the earlier versions.");
 
-  public static final ConfigKey UNNAMED_RETRY_ORDER = ConfigKey.flag("unnamed.client.retry.order.enable",
-      "unnamed.client.retry.order.enable",
-      "Whether the broker waits for the retries of every Kafka producer that sends no library name and is not "
-          + "idempotent, to keep its batches in order.");
-
-  public static final ConfigKey SHARE_RETENTION_HOLD = ConfigKey.flag("share.retention.hold.enable",
-      "share.retention.hold.enable",
-      "Whether retention and compaction wait for the queues that share consumers create from now on.");
-
   public static final ConfigKey DELETE_TOPIC_ENABLE = ConfigKey.flag("delete.topic.enable", "delete.topic.enable", true,
       "Whether topics can be deleted. The setting also applies to super users.");
 
@@ -82,8 +77,8 @@ public final class ClusterConfigs {
 
   /** The dynamic settings that have a built-in default and exist only for the whole cluster. */
   private static final List<ConfigKey> KEYS = Stream.concat(BalanceConfigs.KEYS.stream(), Stream.of(REPLICA_SELECTOR,
-      ThrottleConfigs.RATE, SCHEMA_REGISTRY_MAX_BYTES, COUNT_MAP_ENTRIES, FIRST_MESSAGE_MAX_ID, UNNAMED_RETRY_ORDER,
-      SHARE_RETENTION_HOLD, DegradationConfigs.ENABLE, DegradationConfigs.LATENCY_MS, DELETE_TOPIC_ENABLE,
+      ThrottleConfigs.RATE, SCHEMA_REGISTRY_MAX_BYTES, COUNT_MAP_ENTRIES, FIRST_MESSAGE_MAX_ID,
+      DegradationConfigs.ENABLE, DegradationConfigs.LATENCY_MS, DELETE_TOPIC_ENABLE,
       ConfigKey.flag(AUTO_CREATE_TOPICS, AUTO_CREATE_TOPICS, "Whether a topic is created on first use.")))
       .toList();
 

@@ -135,6 +135,7 @@ public record ConfigEntry(String name, String value, Source source, boolean isDe
         ClusterConfigs.all().stream())
         .forEach(key -> configs.put(key.clusterName(), clusterWide(image, key.clusterName())));
     Stream.concat(Stream.of(ClusterConfigs.AUTO_CREATE_TOPICS), image.configs(ConfigResource.CLUSTER).keySet().stream())
+        .filter(name -> !ClusterConfigs.REMOVED.contains(name))
         .forEach(name -> configs.put(name, clusterWide(image, name)));
     return configs;
   }
