@@ -101,14 +101,10 @@ public record Webhook(String url, int timeoutMs, State state, String secret, @Nu
         headers);
   }
 
-  /**
-   * Returns this webhook as the next revision of another, with the restarts of both.
-   *
-   * @param counts whether the metadata level allows a restart to be stored
-   */
-  public Webhook succeeding(Webhook previous, boolean counts) {
+  /** Returns this webhook as the next revision of another, with the restarts of both. */
+  public Webhook succeeding(Webhook previous) {
     Long total = previous.restarts;
-    if (counts && isNewOrResumed(previous)) {
+    if (isNewOrResumed(previous)) {
       total = Objects.requireNonNullElse(total, 0L) + 1;
     }
     return new Webhook(url, timeoutMs, state, secret, oldSecret, oldSecretUntilMs, total, decode, rateLimitPerSecond,

@@ -1,5 +1,6 @@
 package io.ottla.broker.golden;
 
+import static java.util.Objects.requireNonNull;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.ottla.broker.coordinator.core.StateRecord;
@@ -96,6 +97,13 @@ public final class GoldenFile {
     }
     softly.assertThat(escape(bytes)).as("encoded '%s'", name).isEqualTo(stored);
     return unescape(stored);
+  }
+
+  /** Returns a stored record in a form that only earlier releases wrote, and that this build must still read. */
+  public StateRecord releasedRecord(String name) {
+    checked.addAll(List.of(name + " key", name + " value"));
+    return new StateRecord(unescape(requireNonNull(entries.get(name + " key"), name)),
+        unescape(requireNonNull(entries.get(name + " value"), name)));
   }
 
   /** Returns the names of the samples that have been checked. */

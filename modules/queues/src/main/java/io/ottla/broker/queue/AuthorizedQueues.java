@@ -19,7 +19,6 @@ import io.ottla.common.error.OttlaException;
 import io.ottla.common.id.TopicIdPartition;
 import io.ottla.common.memory.HeldMemory;
 import io.ottla.common.metadata.MetadataImage;
-import io.ottla.common.metadata.MetadataLevel;
 import io.ottla.common.metadata.queue.DeadLetterSecret;
 import io.ottla.common.metadata.queue.QueueDefinition;
 import io.ottla.common.metadata.queue.QueueImage;
@@ -170,10 +169,6 @@ public final class AuthorizedQueues {
   public record Settled(List<Long> results, List<String> warnings) {}
 
   public Settled settle(Found found, List<Lease> leases, Settlement how) {
-    if (how.action() == Settlement.Action.RETURN && how.millis() > 0) {
-      // The coordinator of an earlier version would ignore the delay.
-      cluster.requireLevel(MetadataLevel.RELEASE_0_3, "A delay for a delivery that does not count");
-    }
     QueueCall.Settled settled = queues.settle(found.queue(), leases, how);
     // A coordinator that has taken over since the delivery does not know the age of the records.
     long ageMs = Math.max(settled.ageWhenDueMs(), how.action().releases() ? how.millis() : 0);
@@ -191,7 +186,7 @@ public final class AuthorizedQueues {
     return queues.status(found.queue(), check);
   }
 
-  /** Returns the backlog of each partition. The caller must have checked the ACLs and the metadata level. */
+  /** Returns the backlog of each partition. The caller must have checked the ACLs. */
   List<QueueCall.Backlog> backlogs(QueueDefinition queue) {
     return queues.backlogs(queue).partitions();
   }
@@ -215,7 +210,6 @@ public final class AuthorizedQueues {
   /** Returns a page of a queue's checkpoint. */
   public Backup checkpoint(QueueKind kind, String name, Checkpoint.@Nullable Cursor from) {
     Found found = find(kind, name, AclOperation.DESCRIBE);
-    cluster.requireLevel(MetadataLevel.RELEASE_0_3, "A checkpoint");
     return Backup.of(found.queue(), queues.checkpoint(found.queue(), from));
   }
 
@@ -234,7 +228,6 @@ public final class AuthorizedQueues {
     if (hasCopies && deadLetters != null) {
       requireOnTopic(AclOperation.READ, deadLetters, "dead-letter topic", found.queue());
     }
-    cluster.requireLevel(MetadataLevel.RELEASE_0_3, "A checkpoint");
     return AuditedChanges.run(context.caller(), List.of("restore " + kind.label() + " " + name),
         () -> queues.restore(found.queue(), page));
   }
@@ -243,7 +236,6 @@ public final class AuthorizedQueues {
   public QueueCall.Listed records(QueueKind kind, String name, List<ListedRecord.State> states,
       @Nullable Integer partition, QueueCall.RecordPosition from, int maxRecords) {
     Found found = find(kind, name, AclOperation.DESCRIBE);
-    cluster.requireLevel(MetadataLevel.RELEASE_0_3, "A list of a " + kind.label() + "'s records");
     if (partition != null) {
       requirePartition(found, partition);
     }
@@ -263,7 +255,6 @@ public final class AuthorizedQueues {
   public List<String> change(QueueKind kind, String name, RecordAction action, int partition, long offset,
       boolean copy) {
     Found found = readable(kind, name);
-    cluster.requireLevel(MetadataLevel.RELEASE_0_3, "Cancelling a record or making it due");
     if (offset < 0 || partition < 0 || Copies.areIn(partition)) {
       throw ErrorCode.RECORD_NOT_FOUND.exception("There is no offset " + offset + " in partition " + partition + ".");
     }

@@ -22,7 +22,6 @@ import io.ottla.common.error.OttlaException;
 import io.ottla.common.memory.HeldMemory;
 import io.ottla.common.memory.MemoryUse;
 import io.ottla.common.metadata.MetadataImage;
-import io.ottla.common.metadata.MetadataLevel;
 import io.ottla.common.metadata.TopicImage;
 import io.ottla.common.metadata.queue.DeadLetterSecret;
 import io.ottla.common.metadata.queue.QueueDefinition;
@@ -174,12 +173,14 @@ final class DeadLetterWriter {
     return store.whenCommitted(dying).thenCompose(committed -> copyAndSettle(committed, keys));
   }
 
-  /** Gives a queue from before metadata level 4 its secret. While that fails, its dead letters stay unsigned. */
+  /**
+   * Gives a secret to a queue that was stored without one, or whose secret a quorum recovery has lost. While that
+   * fails, the queue's dead letters stay unsigned.
+   */
   private void addSecret() {
     QueueDefinition queue = store.definition();
     long nowMs = services.time().get().monotonicMs();
-    if (queue.deadLetterSecret() != null || services.view().image().level() < MetadataLevel.RELEASE_0_3
-        || nowMs < addSecretAtMs) {
+    if (queue.deadLetterSecret() != null || nowMs < addSecretAtMs) {
       return;
     }
     // Windows without a secret are left from a key that a quorum recovery has lost. They would reject its letters.

@@ -40,8 +40,8 @@ final class OwnerLog {
     List<String> names = queues.stream().filter(owners::needsOwner).map(queue -> Audit.whole(queue.name())).toList();
     if (!ownerless.containsAll(names)) {
       warnings.add("event=queues_without_owner count=" + names.size() + " first=\""
-          + String.join(",", names.subList(0, Math.min(names.size(), MAX_NAMES))) + "\" remedy=\"at metadata level 4, "
-          + "run `ottla queues adopt` or `ottla subscriptions adopt` as the intended owner\"");
+          + String.join(",", names.subList(0, Math.min(names.size(), MAX_NAMES)))
+          + "\" remedy=\"run `ottla queues adopt` or `ottla subscriptions adopt` as the intended owner\"");
     }
     ownerless = Set.copyOf(names);
     return warnings;

@@ -9,7 +9,6 @@ import io.ottla.common.id.TopicIdPartition;
 import io.ottla.common.memory.HeldMemory;
 import io.ottla.common.metadata.InternalTopic;
 import io.ottla.common.metadata.MetadataImage;
-import io.ottla.common.metadata.MetadataLevel;
 import io.ottla.common.metadata.queue.QueueDefinition;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -55,7 +54,7 @@ final class PositionQuery {
                     queues.subList(from, Math.min(queues.size(), from + step))));
           }
         }));
-    byCoordinator.values().forEach(topics -> send(router, image, topics));
+    byCoordinator.values().forEach(topics -> send(router, topics));
   }
 
   /** Returns the queues that may need records of a topic, which is their topic or their dead-letter topic. */
@@ -71,16 +70,15 @@ final class PositionQuery {
         Collectors.mapping(TopicIdPartition::partition, Collectors.toList())));
   }
 
-  private void send(CoordinatorRouter<QueueCalls> router, MetadataImage image, List<QueueCall.TopicQueues> topics) {
+  private void send(CoordinatorRouter<QueueCalls> router, List<QueueCall.TopicQueues> topics) {
     for (int from = 0, to = 0; from < topics.size(); from = to) {
       for (int weight = 0; to < topics.size() && weight < MAX_WEIGHT; to++) {
         weight += topics.get(to).partitions().size() + QUEUE_WEIGHT * topics.get(to).queues().size();
       }
       QueueCall.Positions request =
           new QueueCall.Positions(topics.get(from).queues().getFirst(), topics.subList(from, to));
-      sent.add(new Sent(request, image.level() < MetadataLevel.RELEASE_0_3
-          ? CompletableFuture.failedFuture(new UnsupportedOperationException("an older broker may be the coordinator"))
-          : router.send(request.queue().name(), one -> one.call(request, TIMEOUT_MS, HeldMemory.unlimited()))));
+      sent.add(new Sent(request,
+          router.send(request.queue().name(), one -> one.call(request, TIMEOUT_MS, HeldMemory.unlimited()))));
     }
   }
 

@@ -1,9 +1,7 @@
 package io.ottla.broker.queue;
 
-import io.ottla.broker.admin.AuthorizedAdmin;
 import io.ottla.broker.queue.webhook.WebhookSignature;
 import io.ottla.common.error.ErrorCode;
-import io.ottla.common.metadata.MetadataLevel;
 import io.ottla.common.metadata.queue.Webhook;
 import io.ottla.common.random.RandomSource;
 import java.util.List;
@@ -20,18 +18,6 @@ import org.jspecify.annotations.Nullable;
  */
 public record PushSettings(String url, int timeoutMs, @Nullable String secret, @Nullable Boolean decode,
     @Nullable Integer rateLimitPerSecond, @Nullable List<Webhook.Header> headers) {
-  void requireLevel(AuthorizedAdmin cluster) {
-    if (decode != null) {
-      cluster.requireLevel(MetadataLevel.RELEASE_0_3, "The setting 'decode'");
-    }
-    if (rateLimitPerSecond != null) {
-      cluster.requireLevel(MetadataLevel.RELEASE_0_3, "The setting 'rate_limit_per_second'");
-    }
-    if (headers != null && !headers.isEmpty()) {
-      cluster.requireLevel(MetadataLevel.RELEASE_0_3, "The setting 'headers'");
-    }
-  }
-
   Webhook create(RandomSource random) {
     return new Webhook(url, timeoutMs, Webhook.lacksValues(headers) ? Webhook.State.PAUSED : Webhook.State.ACTIVE,
         Objects.requireNonNullElseGet(secret, () -> WebhookSignature.newSecret(random)), null, 0, null, decode,

@@ -11,7 +11,6 @@ import io.ottla.common.error.OttlaException;
 import io.ottla.common.error.Outcome;
 import io.ottla.common.memory.HeldMemory;
 import io.ottla.common.metadata.MetadataImage;
-import io.ottla.common.metadata.MetadataLevel;
 import io.ottla.common.metadata.TopicImage;
 import io.ottla.common.metadata.queue.QueueDefinition;
 import io.ottla.common.metadata.queue.QueueKind;
@@ -66,10 +65,9 @@ public final class QueueAdmin {
    * @param hidesDeadLetterTopic whether the queue has a dead-letter topic that the caller may not describe
    * @param needsOwner see {@link QueueOwners#needsOwner}
    * @param blockedReason why the queue is held, or see {@link QueueOwners#blockedReason}
-   * @param hasDeliverySettings whether the metadata level enables ordering, filters, pausing, rate limits and headers
    */
   public record Described(AuthorizedQueues.Found found, QueueCall.@Nullable Status status, boolean hidesDeadLetterTopic,
-      boolean needsOwner, @Nullable String blockedReason, boolean hasDeliverySettings) {
+      boolean needsOwner, @Nullable String blockedReason) {
     /** No topic can have this name, so a client that sends it back fails instead of removing the setting. */
     public static final String HIDDEN = "(hidden)";
 
@@ -119,8 +117,7 @@ public final class QueueAdmin {
     String deadLetters = queue.settings().deadLetterTopic();
     return new Described(found, status, deadLetters != null && !cluster.allows(AclOperation.DESCRIBE, deadLetters),
         shared.owners().needsOwner(queue), status != null && status.held() ? QueueCall.Status.HELD_REASON
-            : shared.owners().blockedReason(queue, cluster.image()),
-        cluster.image().level() >= MetadataLevel.RELEASE_0_3);
+            : shared.owners().blockedReason(queue, cluster.image()));
   }
 
   public List<Described> list(QueueKind kind) {
@@ -172,7 +169,7 @@ public final class QueueAdmin {
    * Creates a queue, or replaces its settings and makes it {@linkplain QueueDefinition#holdsRetention hold retention}.
    *
    * @param shareGroup whether a new queue is {@linkplain QueueDefinition#ofShareGroup that of a share group}
-   * @param holds whether such a new queue holds retention; below metadata level 5, every queue does
+   * @param holds whether such a new queue holds retention
    */
   public Put put(String name, String topicName, QueueStart start, QueueSettings settings, @Nullable PushSettings push,
       boolean shareGroup, boolean holds) {
@@ -185,7 +182,7 @@ public final class QueueAdmin {
       QueueDefinition next =
           current == null ? create(name, topic, start, settings, push) : replace(current, settings, push);
       if (current == null && shareGroup) {
-        next = next.forShareGroup().holdingRetention(holds || cluster.image().level() < MetadataLevel.RELEASE_0_4);
+        next = next.forShareGroup().holdingRetention(holds);
       }
       return new AuthorizedQueues.Found(next.ownedBy(shared.owners().ownerFor(cluster.caller(), cluster.image())),
           topicName);
@@ -209,7 +206,6 @@ public final class QueueAdmin {
       cluster.requireOnCluster(AclOperation.ALTER);
     }
     cluster.requireLatest();
-    cluster.requireLevel(MetadataLevel.KAFKA_PROTOCOL, push == null ? "A queue" : "A subscription");
     MetadataImage image = cluster.image();
     TopicImage topic = cluster.topic(topicName);
     QueueNames.requireUserTopic(image, topic);
@@ -221,14 +217,7 @@ public final class QueueAdmin {
     if (deadLetters != null && image.topic(deadLetters).filter(TopicImage::validatesRecords).isPresent()) {
       cluster.requireOnTopic(AclOperation.ALTER_CONFIGS, deadLetters); // dead letters bypass the schema
     }
-    if (settings.ordered()) {
-      cluster.requireLevel(MetadataLevel.RELEASE_0_3, "The setting 'ordering'");
-    }
-    if (settings.filter() != null) {
-      cluster.requireLevel(MetadataLevel.RELEASE_0_3, "The setting 'filter'");
-    }
     if (push != null) {
-      push.requireLevel(cluster);
       shared.destinations().resolve(WebhookUrl.parse(push.url()), DNS_TIMEOUT_MS);
     }
     return topic;
@@ -242,16 +231,12 @@ public final class QueueAdmin {
     Webhook webhook = push == null ? null : push.create(shared.random());
     String label =
         start instanceof QueueStart.AtTime(long time) ? Long.toString(time) : ((QueueStart.Named) start).name();
-    if (start.equals(QueueStart.RESTORE)) {
-      cluster.requireLevel(MetadataLevel.RELEASE_0_3, "The start position 'restore'");
-    }
     // A name selects its oldest queue, which must not depend on the clocks of the brokers.
     long createdMs = cluster.image().queues().named(name).stream().mapToLong(older -> older.createdMs() + 1)
         .reduce(shared.wallClock().getAsLong(), Math::max);
     QueueDefinition queue = new QueueDefinition(name, shared.random().nextUuid(), 1, topic.id(), createdMs, label,
         0, withoutTrailingZeros(offsets(topic, start)), settings, webhook);
-    return cluster.image().level() < MetadataLevel.RELEASE_0_3 ? queue
-        : queue.signingWith(new Ed25519().newKeys(shared.random(), false));
+    return queue.signingWith(new Ed25519().newKeys(shared.random(), false));
   }
 
   private QueueDefinition replace(QueueDefinition current, QueueSettings settings,
@@ -267,9 +252,8 @@ public final class QueueAdmin {
     return withWebhook(current, settings, push.replace(old));
   }
 
-  private QueueDefinition withWebhook(QueueDefinition current, QueueSettings settings, Webhook next) {
-    return current.with(settings, next.succeeding(Objects.requireNonNull(current.webhook()),
-        cluster.image().level() >= MetadataLevel.RELEASE_0_3));
+  private static QueueDefinition withWebhook(QueueDefinition current, QueueSettings settings, Webhook next) {
+    return current.with(settings, next.succeeding(Objects.requireNonNull(current.webhook())));
   }
 
   /** Resolves a position to an offset in each partition that it applies to. */
@@ -310,35 +294,27 @@ public final class QueueAdmin {
     List<String> warnings = new ArrayList<>(to instanceof QueueStart.AtTime time ? time.warnings("to") : List.of());
     AuthorizedQueues.Found found = queues.readable(kind, name);
     cluster.requireLatest();
-    boolean keepsState = cluster.image().level() >= MetadataLevel.RELEASE_0_3;
     int partitions = cluster.topic(found.queue().topicId()).partitions().size();
     int listed = to instanceof QueueStart.AtOffsets(List<Long> given) ? given.size() : partitions;
     if (listed < partitions) {
       warnings.add("'positions' has " + listed + " offsets, but the topic has " + partitions + " partitions. "
-          + (keepsState ? "The other partitions are unchanged."
-              : "Each other partition continues at its first unsettled record, and delivers all later records again."));
+          + "The other partitions are unchanged.");
     }
-    QueueStart target = !keepsState && listed < partitions && to instanceof QueueStart.AtOffsets given
-        ? withUnlisted(found, given, partitions) : to;
     QueueDefinition sought = change(AlterQueueRequest.Action.SEEK, kind, name, queue -> {
-      List<Long> offsets = offsets(cluster.topic(queue.topicId()), target);
-      if (!to.equals(QueueStart.LATEST)) {
-        applyDeletions(found, number -> number < offsets.size());
-      }
-      if (!keepsState || to.equals(QueueStart.LATEST)) {
+      List<Long> offsets = offsets(cluster.topic(queue.topicId()), to);
+      if (to.equals(QueueStart.LATEST)) {
         return queue.startingAt(withoutTrailingZeros(offsets));
       }
+      applyDeletions(found, number -> number < offsets.size());
       return to instanceof QueueStart.AtOffsets ? queue.repositioning(offsets)
           : queue.replayingFrom(withoutTrailingZeros(offsets));
     });
-    if (keepsState) {
-      // The coordinator stores the seek before it responds, so that a quorum recovery cannot lose it.
-      withStatus(new AuthorizedQueues.Found(sought, found.topic()), shared.clock().millis() + STATUS_WAIT_MS);
-    }
+    // The coordinator stores the seek before it responds, so that a quorum recovery cannot lose it.
+    withStatus(new AuthorizedQueues.Found(sought, found.topic()), shared.clock().millis() + STATUS_WAIT_MS);
     return warnings;
   }
 
-  /** Repositions any partitions of a queue, which must exist. Requires metadata level 4. */
+  /** Repositions any partitions of a queue, which must exist. */
   void seekPartitions(String name, SortedMap<Integer, Long> wanted) {
     AuthorizedQueues.Found found = queues.readable(QueueKind.QUEUE, name);
     QueueDefinition sought = change(AlterQueueRequest.Action.SEEK, QueueKind.QUEUE, name, queue -> {
@@ -380,16 +356,9 @@ public final class QueueAdmin {
     });
   }
 
-  /** Adds the current positions of the unlisted partitions, because below level 4 a seek resets every partition. */
-  private QueueStart withUnlisted(AuthorizedQueues.Found found, QueueStart.AtOffsets given, int partitions) {
-    return new QueueStart.AtOffsets(Stream.concat(given.offsets().stream(),
-        queues.status(found, () -> {}).positions().stream().limit(partitions).skip(given.offsets().size())).toList());
-  }
-
   /** Pauses or resumes a queue, and returns warnings. */
   public List<String> setQueuePaused(String name, boolean paused) {
     String topic = queues.readable(QueueKind.QUEUE, name).topic();
-    cluster.requireLevel(MetadataLevel.RELEASE_0_3, "Pausing or resuming a queue");
     QueueDefinition stored = change(paused ? AlterQueueRequest.Action.PAUSE : AlterQueueRequest.Action.RESUME,
         QueueKind.QUEUE, name, queue -> queue.pausing(paused));
     // The coordinator responds only after it has applied this revision.

@@ -20,7 +20,7 @@ public final class QueueBackups {
   /** Describes a queue from the metadata alone. */
   public QueueAdmin.Described describe(QueueDefinition queue, MetadataImage image) {
     return new QueueAdmin.Described(AuthorizedQueues.found(queue, image), null, false, owners.needsOwner(queue),
-        owners.blockedReason(queue, image), true);
+        owners.blockedReason(queue, image));
   }
 
   public QueueCall.Status status(QueueDefinition queue, RetryPolicy policy) {

@@ -74,7 +74,7 @@ public sealed interface QueueCall<A> {
   record Settled(List<Long> results, @JsonInclude(JsonInclude.Include.NON_DEFAULT) long ageWhenDueMs) {}
 
   /**
-   * Settles records of a share session, and then leases records for it. Requires metadata level 4.
+   * Settles records of a share session, and then leases records for it.
    *
    * @param leaseMs the length of new and renewed leases
    * @param acquire null to lease nothing
@@ -110,7 +110,7 @@ public sealed interface QueueCall<A> {
 
   record Describe(Target queue) implements QueueCall<Status> {}
 
-  /** Queries the backlog of each partition. Requires metadata level 4. */
+  /** Queries the backlog of each partition. */
   record DescribeBacklogs(Target queue) implements QueueCall<Backlogs> {}
 
   record Backlogs(List<Backlog> partitions) {}
@@ -122,7 +122,7 @@ public sealed interface QueueCall<A> {
   record Backlog(long start, long lag) {}
 
   /**
-   * Queries the lowest offsets that queues still need. Requires metadata level 4.
+   * Queries the lowest offsets that queues still need.
    *
    * @param queue one of the queues, which all belong to the same partition of the queue state topic
    */
@@ -172,7 +172,7 @@ public sealed interface QueueCall<A> {
   record RecordPosition(int partition, long offset) {}
 
   /**
-   * Reads a page of the queue's records in these states. Requires metadata level 4.
+   * Reads a page of the queue's records in these states.
    *
    * @param partition the only partition to list, or null
    * @param maxReadBytes the page ends after this many bytes have been read from the topic
@@ -188,7 +188,7 @@ public sealed interface QueueCall<A> {
   record Listed(List<ListedRecord> records, @Nullable RecordPosition next, List<Integer> unavailable,
       long readBytes) {}
 
-  /** Cancels a record or makes it due. Requires metadata level 4. */
+  /** Cancels a record or makes it due. */
   record ChangeRecord(Target queue, RecordAction action,
       RecordPosition position) implements QueueCall<RecordAction.Response> {}
 
@@ -202,14 +202,14 @@ public sealed interface QueueCall<A> {
   record Redriven(int redriven, int missing, boolean more, @JsonInclude(JsonInclude.Include.NON_DEFAULT) int removed) {}
 
   /**
-   * Reads a page of the queue's checkpoint. Requires metadata level 4.
+   * Reads a page of the queue's checkpoint.
    *
    * @param from null for the first page
    */
   record Backup(Target queue, Checkpoint.@Nullable Cursor from) implements QueueCall<Checkpoint.Page> {}
 
   /**
-   * Restores a page of a checkpoint, and returns the number of its accepted records. Requires metadata level 4.
+   * Restores a page of a checkpoint, and returns the number of its accepted records.
    *
    * @param requestId a random number that identifies the retries of this request
    */

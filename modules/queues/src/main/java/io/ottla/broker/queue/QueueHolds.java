@@ -45,7 +45,7 @@ public final class QueueHolds implements RetentionHolds {
 
   private static long graceMs(MetadataImage image, TopicIdPartition partition) {
     return image.topic(partition.topicId()).filter(topic -> !image.isInternal(topic))
-        .map(topic -> RecordLifetime.graceMs(image, topic)).orElse(0L);
+        .map(topic -> image.settings(topic).retentionQueueGraceMs()).orElse(0L);
   }
 
   /** A query that has been sent. */

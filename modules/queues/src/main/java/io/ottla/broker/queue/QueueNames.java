@@ -3,7 +3,6 @@ package io.ottla.broker.queue;
 import io.ottla.broker.admin.AuthorizedAdmin;
 import io.ottla.common.error.ErrorCode;
 import io.ottla.common.metadata.MetadataImage;
-import io.ottla.common.metadata.MetadataLevel;
 import io.ottla.common.metadata.TopicImage;
 import io.ottla.common.metadata.TopicName;
 import io.ottla.common.metadata.queue.QueueDefinition;
@@ -27,7 +26,6 @@ final class QueueNames {
       });
       cluster.requireOnGroup(AclOperation.READ, name);
       cluster.requireLatest();
-      cluster.requireLevel(MetadataLevel.RELEASE_0_3, "The parameter 'share_group'");
       return;
     }
     TopicName.problem(name).ifPresent(problem -> {

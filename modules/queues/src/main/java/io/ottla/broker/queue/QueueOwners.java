@@ -3,7 +3,6 @@ package io.ottla.broker.queue;
 import io.ottla.common.config.ClientSecurity;
 import io.ottla.common.error.ErrorCode;
 import io.ottla.common.metadata.MetadataImage;
-import io.ottla.common.metadata.MetadataLevel;
 import io.ottla.common.metadata.TopicImage;
 import io.ottla.common.metadata.queue.QueueDefinition;
 import io.ottla.common.metadata.queue.QueueKind;
@@ -37,12 +36,10 @@ public class QueueOwners {
     return isAuthenticationEnabled;
   }
 
-  /** Returns the owner of the settings that a client sets, or null if the cluster stores no owners. */
+  /** Returns the owner of the settings that a client sets, or null if authentication is disabled. */
   @Nullable
   QueueOwner ownerFor(Caller client, MetadataImage image) {
-    return isAuthenticationEnabled && image.level() >= MetadataLevel.RELEASE_0_3
-        ? QueueOwner.of(client, image.security())
-        : null;
+    return isAuthenticationEnabled ? QueueOwner.of(client, image.security()) : null;
   }
 
   /** Returns whether a queue has no owner although clients authenticate, so that no revocation can stop its work. */

@@ -12,8 +12,6 @@ import io.ottla.broker.records.fetch.TopicReadResult;
 import io.ottla.broker.security.AccessCheck;
 import io.ottla.common.error.OttlaException;
 import io.ottla.common.memory.HeldMemory;
-import io.ottla.common.metadata.MetadataImage;
-import io.ottla.common.metadata.MetadataLevel;
 import io.ottla.common.metadata.TopicImage;
 import io.ottla.common.record.Record;
 import java.util.ArrayList;
@@ -99,9 +97,6 @@ final class QueueReader {
           filter.sweepSoon();
         }
       }
-      // A leader of an earlier version returns transaction markers in the same form as compacted records.
-      MetadataImage image = services.view().image();
-      boolean countsGaps = image.level() >= MetadataLevel.RELEASE_0_3 || image.settings(topic).compacts();
       // A read that returns records may have reached its limit before it has looked at every partition.
       boolean exhausted = plan.admits() && result.lost() == null && found.values().stream().allMatch(List::isEmpty);
       store.change((state, now) -> {
@@ -111,7 +106,7 @@ final class QueueReader {
           boolean progress = result.lost() == null
               ? cache.apply(plan, number, found.getOrDefault(position.partition(), List.of()), next,
                   tested.of(position.partition()),
-                  (from, to) -> countsGaps ? to - from - result.hidden().count(number, from, to) : 0, now)
+                  (from, to) -> to - from - result.hidden().count(number, from, to), now)
               : moveIntoRange(state, plan, number, next);
           round.progress |= progress;
           round.admitted |= progress && plan.admits();

@@ -137,9 +137,8 @@ final class QueueShard implements Coordinator {
   }
 
   private void restore(QueueDefinition definition, List<StateRecord> records) {
-    QueueState state =
-        new QueueState(definition, services.memory(), services.rules(), () -> services.view().image().level(),
-            queue -> RecordLifetime.shortestMs(services.view().image(), queue));
+    QueueState state = new QueueState(definition, services.memory(), services.rules(),
+        queue -> RecordLifetime.shortestMs(services.view().image(), queue));
     try {
       state.restore(records, services.time().get());
       if (state.isHeld()) {

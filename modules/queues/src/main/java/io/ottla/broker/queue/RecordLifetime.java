@@ -1,7 +1,6 @@
 package io.ottla.broker.queue;
 
 import io.ottla.common.metadata.MetadataImage;
-import io.ottla.common.metadata.MetadataLevel;
 import io.ottla.common.metadata.TopicImage;
 import io.ottla.common.metadata.queue.QueueDefinition;
 import io.ottla.common.metadata.settings.TopicSettings;
@@ -19,7 +18,7 @@ record RecordLifetime(long retentionMs, long compactionMs, boolean cutByMaxLag) 
   /** Returns the lifetime for a queue that holds retention, or for one that gets no grace period. */
   static RecordLifetime of(MetadataImage image, TopicImage topic, boolean held) {
     TopicSettings settings = image.settings(topic);
-    long graceMs = held ? graceMs(image, topic) : 0;
+    long graceMs = held ? settings.retentionQueueGraceMs() : 0;
     long retentionMs =
         settings.deletes() && settings.retentionMs() >= 0 ? sum(settings.retentionMs(), graceMs) : UNLIMITED;
     if (!settings.compacts()) {
@@ -35,11 +34,6 @@ record RecordLifetime(long retentionMs, long compactionMs, boolean cutByMaxLag) 
   static long shortestMs(MetadataImage image, QueueDefinition queue) {
     return image.topic(queue.topicId()).map(topic -> of(image, topic, queue.holdsRetention()))
         .map(lifetime -> Math.min(lifetime.retentionMs(), lifetime.compactionMs())).orElse(0L);
-  }
-
-  /** Returns the effective grace period. Below metadata level 4, not every broker would respect one. */
-  static long graceMs(MetadataImage image, TopicImage topic) {
-    return image.level() < MetadataLevel.RELEASE_0_3 ? 0 : image.settings(topic).retentionQueueGraceMs();
   }
 
   /** Names the settings that make up {@link #retentionMs}, for a warning. */

@@ -5,12 +5,10 @@ import io.ottla.broker.queue.core.ShareSession;
 import io.ottla.broker.runtime.Futures;
 import io.ottla.broker.security.Access;
 import io.ottla.broker.security.RequestContext;
-import io.ottla.common.error.ErrorCode;
 import io.ottla.common.error.OttlaException;
 import io.ottla.common.id.TopicIdPartition;
 import io.ottla.common.memory.HeldMemory;
 import io.ottla.common.metadata.MetadataImage;
-import io.ottla.common.metadata.MetadataLevel;
 import io.ottla.common.security.AclOperation;
 import io.ottla.common.security.ResourceType;
 import java.util.HashMap;
@@ -97,11 +95,6 @@ public final class ShareSessions implements AutoCloseable {
   private void requireAccess(RequestContext context, ShareRequest request) {
     try {
       access.require(context, AclOperation.READ, ResourceType.GROUP, request.group());
-      int level = services.view().image().level();
-      if (level < MetadataLevel.RELEASE_0_3) {
-        throw ErrorCode.UNSUPPORTED_LEVEL.exception("Share groups require metadata level " + MetadataLevel.RELEASE_0_3
-            + ", but the cluster has level " + level + ". Upgrade all nodes, then run: ottla features upgrade");
-      }
     } catch (OttlaException e) {
       // Clients advance the epoch after these errors, and the consumer keeps its records if the error is temporary.
       OpenShareSession session = sessions.get(new Key(context.caller().principal(), request.group(), request.member()));

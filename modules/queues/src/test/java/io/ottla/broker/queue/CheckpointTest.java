@@ -328,7 +328,7 @@ class CheckpointTest {
   void aRestoreWaitsWhileItsOwnerHasNoMemoryLeft() {
     target.broker.put(target.definition().with(RedriveFixture.SETTINGS, null)
         .ownedBy(new QueueOwner("User:bob", List.of(), "127.0.0.1", QueueOwner.Account.EXTERNAL)));
-    QueueState sibling = new QueueState(target.definition(), target.broker.memory, new QueueRules(), () -> 4);
+    QueueState sibling = new QueueState(target.definition(), target.broker.memory, new QueueRules());
     for (int partition = 0; !sibling.isOwnerExhausted(); partition++) {
       sibling.partition(partition);
     }

@@ -4,8 +4,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.ottla.broker.queue.core.DeliverAt;
 import io.ottla.broker.queue.core.QueueRules;
-import io.ottla.common.metadata.MetadataLevel;
-import io.ottla.common.metadata.MetadataRecord;
 import io.ottla.common.record.Record;
 import java.util.List;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -34,7 +32,6 @@ class LongDelayTest {
       """)
   void aRecordWaitsIfItsTopicKeepsItUntilItIsDue(String policy, long retention, long grace, boolean hold, long age,
       long delay, boolean waits) {
-    broker.change(new MetadataRecord.FeatureLevel(MetadataLevel.FEATURE, MetadataLevel.RELEASE_0_4));
     broker.put(queue.definition().with(RedriveFixture.SETTINGS, null).holdingRetention(hold));
     broker.configure("cleanup.policy", policy);
     broker.configure("retention.ms", Long.toString(Math.max(-1, retention * DAY_MS)));

@@ -57,10 +57,9 @@ class PushWorkerTest {
     return requireNonNull(broker.image().queues().get("hook"));
   }
 
-  /** @param counted whether the metadata level stores restarts */
-  private void change(UnaryOperator<Webhook> change, boolean counted) {
+  private void change(UnaryOperator<Webhook> change) {
     Webhook old = requireNonNull(subscription().webhook());
-    broker.put(subscription().with(subscription().settings(), change.apply(old).succeeding(old, counted)));
+    broker.put(subscription().with(subscription().settings(), change.apply(old).succeeding(old)));
   }
 
   private void runSeconds(int seconds) {
@@ -101,14 +100,14 @@ class PushWorkerTest {
     subscribe(0, 100L);
     broker.put(subscription().with(subscription().settings().withFilter("key != null"), OLD));
     runSeconds(1);
-    change(webhook -> webhook.in(Webhook.State.PAUSED), true);
+    change(webhook -> webhook.in(Webhook.State.PAUSED));
     runSeconds(1);
     broker.topics.append(SimTopics.WORK, 0, new Record(0, 0, null, new byte[1], List.of()));
     broker.topics.appendKeyed(0, new byte[] {1});
     runSeconds(15);
     assertThat(status().counts().filtered()).as("the subscription has read nothing").isZero();
 
-    change(webhook -> webhook.in(Webhook.State.ACTIVE), true);
+    change(webhook -> webhook.in(Webhook.State.ACTIVE));
     runSeconds(1);
     assertThat(status().counts().filtered()).isOne();
     assertThat(posted).containsExactly(1L);
@@ -257,9 +256,7 @@ class PushWorkerTest {
 
   enum Restart {
     NEW_URL,
-    NEW_URL_BELOW_LEVEL_4,
     RESUME,
-    RESUME_BELOW_LEVEL_4,
     RESUME_WITHOUT_A_COORDINATOR,
     NEW_URL_WHOSE_EFFECT_IS_PARTLY_LOST
   }
@@ -286,21 +283,20 @@ class PushWorkerTest {
   }
 
   private void restart(Restart restart) {
-    boolean counted = !restart.name().endsWith("BELOW_LEVEL_4");
     switch (restart) {
-      case NEW_URL, NEW_URL_BELOW_LEVEL_4 -> change(_ -> NEW, counted);
-      case RESUME, RESUME_BELOW_LEVEL_4 -> {
-        change(webhook -> webhook.in(Webhook.State.PAUSED), counted);
+      case NEW_URL -> change(_ -> NEW);
+      case RESUME -> {
+        change(webhook -> webhook.in(Webhook.State.PAUSED));
         runSeconds(1);
-        change(webhook -> webhook.in(Webhook.State.ACTIVE), counted);
+        change(webhook -> webhook.in(Webhook.State.ACTIVE));
       }
       case RESUME_WITHOUT_A_COORDINATOR -> {
         broker.failOver(0, 0, true);
-        change(webhook -> webhook.in(Webhook.State.PAUSED), true);
-        change(webhook -> webhook.in(Webhook.State.ACTIVE), true);
+        change(webhook -> webhook.in(Webhook.State.PAUSED));
+        change(webhook -> webhook.in(Webhook.State.ACTIVE));
       }
       case NEW_URL_WHOSE_EFFECT_IS_PARTLY_LOST -> {
-        change(_ -> NEW, true);
+        change(_ -> NEW);
         broker.round();
         broker.runTasks();
         broker.failOver(broker.log.uncommitted() - 1, 0, true);
@@ -312,7 +308,7 @@ class PushWorkerTest {
   void anAttemptAtTheOldUrlThatFailsAfterTheChangeIsRepeatedImmediately() {
     receiver = _ -> {
       receiver = _ -> response(204, 0);
-      change(_ -> NEW, true);
+      change(_ -> NEW);
       status(); // the coordinator applies the change while the attempt is in progress
       return response(429, 120_000);
     };
@@ -326,8 +322,8 @@ class PushWorkerTest {
     receiver = _ -> response(500, 0);
     subscribe(1, DAY_MS);
     runSeconds(2);
-    change(webhook -> webhook.in(Webhook.State.ACTIVE), true);
-    change(webhook -> new Webhook(webhook.url(), 2_000, webhook.state(), "other", null, 0), true);
+    change(webhook -> webhook.in(Webhook.State.ACTIVE));
+    change(webhook -> new Webhook(webhook.url(), 2_000, webhook.state(), "other", null, 0));
     runSeconds(2);
     assertThat(posted).hasSize(1);
   }

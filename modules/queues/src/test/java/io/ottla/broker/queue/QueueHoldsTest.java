@@ -9,7 +9,6 @@ import io.ottla.broker.queue.core.Settlement;
 import io.ottla.broker.records.produce.RecordResult;
 import io.ottla.common.error.ErrorCode;
 import io.ottla.common.id.TopicIdPartition;
-import io.ottla.common.metadata.MetadataLevel;
 import io.ottla.common.metadata.MetadataRecord;
 import io.ottla.common.metadata.queue.QueueDefinition;
 import io.ottla.common.metadata.queue.QueueSettings;
@@ -190,7 +189,6 @@ class QueueHoldsTest {
   }
 
   private QueueDefinition addQueueWithoutHold() {
-    broker.change(new MetadataRecord.FeatureLevel(MetadataLevel.FEATURE, MetadataLevel.RELEASE_0_4));
     QueueDefinition added = broker.define("look", SETTINGS, null).forShareGroup().holdingRetention(false);
     broker.put(added);
     return added;

@@ -13,9 +13,6 @@ import io.ottla.broker.queue.core.QueueRules;
 import io.ottla.broker.queue.core.Settlement;
 import io.ottla.broker.queue.webhook.WebhookSender;
 import io.ottla.common.metadata.ConfigResource;
-import io.ottla.common.metadata.MetadataDelta;
-import io.ottla.common.metadata.MetadataImage;
-import io.ottla.common.metadata.MetadataLevel;
 import io.ottla.common.metadata.MetadataRecord;
 import io.ottla.common.metadata.QuorumRecovery;
 import io.ottla.common.metadata.queue.QueueDefinition;
@@ -303,9 +300,7 @@ class QueueOwnersTest {
   }
 
   @Test
-  void ownersNeedAuthenticationAndLevelFourButNoAcls() {
-    assertThat(owners.ownerFor(AMY, MetadataDelta.apply(MetadataImage.EMPTY, 1, 1,
-        List.of(new MetadataRecord.FeatureLevel(MetadataLevel.FEATURE, MetadataLevel.KAFKA_PROTOCOL))))).isNull();
+  void ownersNeedAuthenticationButNoAcls() {
     create(owner(AMY), HOOK);
     broker.change(amy(false));
     QueueOwners open = new QueueOwners(OwnerFixtures.security(Map.of()));

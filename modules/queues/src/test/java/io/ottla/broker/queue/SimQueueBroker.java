@@ -94,7 +94,7 @@ public final class SimQueueBroker implements BrokerView {
     PartitionState led = PartitionState.created(List.of(1), List.of(1), List.of(directory));
     change(new MetadataRecord.RegisterBroker(1, new UUID(0, 1), List.of(directory), List.of(), null, new TreeMap<>()),
         MetadataRecord.BrokerChange.unfence(1, 1),
-        new MetadataRecord.FeatureLevel(MetadataLevel.FEATURE, MetadataLevel.RELEASE_0_3),
+        new MetadataRecord.FeatureLevel(MetadataLevel.FEATURE, MetadataLevel.RELEASE_0_4),
         new MetadataRecord.TopicRecord(STATE, InternalTopic.QUEUES.usualName()),
         new MetadataRecord.PartitionRecord(STATE, 0, led),
         new MetadataRecord.ConfigRecord(ConfigResource.CLUSTER, InternalTopic.QUEUES.idSetting(), STATE.toString()),

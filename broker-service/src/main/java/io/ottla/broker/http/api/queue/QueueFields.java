@@ -1,6 +1,5 @@
 package io.ottla.broker.http.api.queue;
 
-import io.ottla.broker.queue.QueueAdmin;
 import io.ottla.broker.queue.QueueStart;
 import io.ottla.broker.records.filter.RecordFilter;
 import io.ottla.common.error.ErrorCode;
@@ -30,8 +29,6 @@ final class QueueFields {
       + "order.";
   static final String FILTER = "A query in the language of the record search. Records that do not match are settled "
       + "without a delivery.";
-
-  static final String FROM_LEVEL_4 = " Absent below metadata level 4.";
 
   private QueueFields() {
   }
@@ -93,14 +90,6 @@ final class QueueFields {
       throw ErrorCode.INCOMPLETE_REQUEST
           .exception("'" + field + "' must be earliest, latest or a time: " + e.getMessage() + ".");
     }
-  }
-
-  /**
-   * Returns a field of a description, or null to omit it below metadata level 4. A client may send the description back
-   * to a broker of an earlier version, which rejects the field.
-   */
-  static <T> @Nullable T fromLevel4(QueueAdmin.Described described, T value) {
-    return described.hasDeliverySettings() ? value : null;
   }
 
   /** Returns a stored start position as it appears in a description. */

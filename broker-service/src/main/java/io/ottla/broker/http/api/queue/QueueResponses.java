@@ -38,8 +38,7 @@ final class QueueResponses {
   }
 
   /**
-   * Returns a warning for each delivery setting that a request has removed by omitting its field. A client of an
-   * earlier version does not know these fields.
+   * Returns a warning for each delivery setting that a request has removed by omitting its field.
    *
    * @param hasRateLimit whether the request has the field, even if its value is null; likewise the other parameters
    */

@@ -88,23 +88,19 @@ public final class QueuesController {
 
   @Schema(name = "Queue")
   @ApiDoc(example = "{'name':'jobs','topic':'orders','start':'earliest','lease_ms':30000,'max_deliveries':5,"
-      + "'retry_delay_ms':0,'dead_letter_topic':null,'max_in_flight':2000,"
-      + "'counts':{'available':7,'leased':2,'delayed':0,'dead':1}}")
+      + "'retry_delay_ms':0,'dead_letter_topic':null,'max_in_flight':2000,'ordering':'none','filter':null,"
+      + "'paused':false,'counts':{'available':7,'leased':2,'delayed':0,'dead':1}}")
   @Required({"name", "topic", "start", "lease_ms", "max_deliveries", "retry_delay_ms", "dead_letter_topic",
-      "max_in_flight", "counts"})
-  @SuppressWarnings("NullableOptional") // null is an absent field, and an empty value is a JSON null
+      "max_in_flight", "ordering", "filter", "paused", "counts"})
   record QueueResource(String name, String topic, @Schema(types = {
       "string", "integer"}) Object start, int leaseMs,
       int maxDeliveries, @Schema(description = "The first wait.") long retryDelayMs,
       @JsonInclude(JsonInclude.Include.NON_EMPTY) @Schema(
           description = "All waits. Absent if the queue has only one.") List<Long> retryMs,
       @Nullable String deadLetterTopic, int maxInFlight,
-      @JsonInclude(JsonInclude.Include.NON_NULL) @Schema(allowableValues = {"none", "key"},
-          description = QueueFields.ORDERING + QueueFields.FROM_LEVEL_4) @Nullable String ordering,
-      @JsonInclude(JsonInclude.Include.NON_NULL) @Schema(types = {"string", "null"},
-          description = QueueFields.FILTER + QueueFields.FROM_LEVEL_4) @Nullable Optional<String> filter,
-      @JsonInclude(JsonInclude.Include.NON_NULL) @Schema(
-          description = "True while the queue leases no records." + QueueFields.FROM_LEVEL_4) @Nullable Boolean paused,
+      @Schema(allowableValues = {"none", "key"}, description = QueueFields.ORDERING) String ordering,
+      @Schema(description = QueueFields.FILTER) @Nullable String filter,
+      @Schema(description = "True while the queue leases no records.") boolean paused,
       @JsonInclude(JsonInclude.Include.NON_DEFAULT) @Schema(
           description = "True if the queue was created for a share group.") boolean shareGroup,
       @JsonInclude(JsonInclude.Include.NON_NULL) @Schema(description = "False if retention and compaction do not wait "
@@ -137,9 +133,7 @@ public final class QueuesController {
       return new QueueResource(queue.name(), described.found().topic(), QueueFields.start(queue), settings.leaseMs(),
           settings.maxDeliveries(), settings.retryDelayMs(1),
           settings.retryDelaysMs().size() > 1 ? settings.retryDelaysMs() : List.of(), described.deadLetterTopic(),
-          settings.maxInFlight(), QueueFields.fromLevel4(described, QueueFields.ordering(settings)),
-          QueueFields.fromLevel4(described, Optional.ofNullable(settings.filter())),
-          QueueFields.fromLevel4(described, queue.pausedNow()),
+          settings.maxInFlight(), QueueFields.ordering(settings), settings.filter(), queue.pausedNow(),
           queue.ofShareGroup(), queue.holdsRetention() ? null : false,
           described.owner(), described.needsOwner(), described.blockedReason(),
           QueueBodies.Counts.of(status), QueueBodies.Backlog.of(status), described.deadLetterError(),
@@ -189,7 +183,7 @@ public final class QueuesController {
     }
     if (!holds && put.description().found().queue().holdsRetention()) {
       warnings.add("'holds_retention' is ignored, so retention waits for this queue. The field applies only to a new "
-          + "queue with the query parameter 'share_group', from metadata level 5.");
+          + "queue with the query parameter 'share_group'.");
     }
     return QueueResponses.saved(put, body.owner(), warnings).body(QueueResource.of(put.description()));
   }

@@ -127,23 +127,19 @@ public final class SubscriptionsController {
 
   @Schema(name = "PushSubscription")
   @ApiDoc(example = "{'name':'billing-hook','topic':'orders','url':'https://example.com/hook','start':'earliest',"
-      + "'dead_letter_topic':null,'retry_ms':[5000,300000],'timeout_ms':15000,'max_in_flight':10,'state':'active',"
+      + "'dead_letter_topic':null,'retry_ms':[5000,300000],'timeout_ms':15000,'max_in_flight':10,'ordering':'none',"
+      + "'filter':null,'rate_limit_per_second':null,'header_names':[],'state':'active',"
       + "'counts':{'available':0,'leased':1,'delayed':0,'dead':0},'last_failure':null}")
-  @Required({"name", "topic", "url", "start", "dead_letter_topic", "retry_ms", "timeout_ms", "max_in_flight", "state",
-      "counts", "last_failure"})
-  @SuppressWarnings("NullableOptional") // null is an absent field, and an empty value is a JSON null
+  @Required({"name", "topic", "url", "start", "dead_letter_topic", "retry_ms", "timeout_ms", "max_in_flight",
+      "ordering", "filter", "rate_limit_per_second", "header_names", "state", "counts", "last_failure"})
   record PushResource(String name, String topic, String url, @Schema(types = {
       "string", "integer"}) Object start,
       @Nullable String deadLetterTopic, List<Long> retryMs, int timeoutMs, int maxInFlight,
       @JsonInclude(JsonInclude.Include.NON_NULL) @Schema(description = DECODE) @Nullable Boolean decode,
-      @JsonInclude(JsonInclude.Include.NON_NULL) @Schema(allowableValues = {"none", "key"},
-          description = QueueFields.ORDERING + QueueFields.FROM_LEVEL_4) @Nullable String ordering,
-      @JsonInclude(JsonInclude.Include.NON_NULL) @Schema(types = {"string", "null"},
-          description = QueueFields.FILTER + QueueFields.FROM_LEVEL_4) @Nullable Optional<String> filter,
-      @JsonInclude(JsonInclude.Include.NON_NULL) @Schema(types = {"integer", "null"},
-          description = RATE_LIMIT + QueueFields.FROM_LEVEL_4) @Nullable Optional<Integer> rateLimitPerSecond,
-      @JsonInclude(JsonInclude.Include.NON_NULL) @Schema(
-          description = HEADER_NAMES + QueueFields.FROM_LEVEL_4) @Nullable List<String> headerNames,
+      @Schema(allowableValues = {"none", "key"}, description = QueueFields.ORDERING) String ordering,
+      @Schema(description = QueueFields.FILTER) @Nullable String filter,
+      @Schema(description = RATE_LIMIT) @Nullable Integer rateLimitPerSecond,
+      @Schema(description = HEADER_NAMES) List<String> headerNames,
       @Schema(allowableValues = {"active", "paused", "disabled"}) String state,
       @JsonInclude(JsonInclude.Include.NON_NULL) @Schema(description = QueueFields.OWNER) @Nullable String owner,
       @JsonInclude(JsonInclude.Include.NON_DEFAULT) @Schema(description = QueueFields.NEEDS_OWNER) boolean needsOwner,
@@ -175,10 +171,8 @@ public final class SubscriptionsController {
       return new PushResource(queue.name(), described.found().topic(), webhook.url(), QueueFields.start(queue),
           described.deadLetterTopic(), queue.settings().retryDelaysMs(), webhook.timeoutMs(),
           queue.settings().maxInFlight(), webhook.decode(),
-          QueueFields.fromLevel4(described, QueueFields.ordering(queue.settings())),
-          QueueFields.fromLevel4(described, Optional.ofNullable(queue.settings().filter())),
-          QueueFields.fromLevel4(described, Optional.ofNullable(webhook.rateLimitPerSecond())),
-          QueueFields.fromLevel4(described, webhook.customHeaders().stream().map(Webhook.Header::name).toList()),
+          QueueFields.ordering(queue.settings()), queue.settings().filter(), webhook.rateLimitPerSecond(),
+          webhook.customHeaders().stream().map(Webhook.Header::name).toList(),
           webhook.state().name().toLowerCase(Locale.ROOT),
           described.owner(), described.needsOwner(), described.blockedReason(),
           QueueBodies.Counts.of(status), QueueBodies.Backlog.of(status), described.deadLetterError(),

@@ -13,7 +13,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * The part of a queue's state that tells its own dead letters from forged and replayed ones. Its size is bounded for
- * any number of dead letters. A queue changes it only from metadata level 4. Not thread-safe.
+ * any number of dead letters. Not thread-safe.
  *
  * <pre>
  *  type        key    value, version 1

@@ -387,8 +387,7 @@ public final class QueuePartition {
   }
 
   void writeChanges(List<StateRecord> out) {
-    stored.writeChanges(new StoredPartition.Header(storedGeneration, next, dead), entries.byOffset(),
-        queue.storesLosses(), out);
+    stored.writeChanges(new StoredPartition.Header(storedGeneration, next, dead), entries.byOffset(), out);
   }
 
   void writeTombstones(List<StateRecord> out) {

@@ -20,11 +20,11 @@ import java.util.UUID;
  *  3 redrive    queue                   topic id, list of offsets, request id, redriven, missing, more
  *  4 failure    queue                   time, status or -1, error
  *  5 to 7       queue                   see {@link LetterLedger}
- *  9 restarts   queue                   the restarts of a subscription that are applied; from metadata level 4
+ *  9 restarts   queue                   the restarts of a subscription that are applied
  * 10 seeks      queue                   discarded, list of generations, generation of the other partitions and of
- *                                       the copies, list of start offsets; from metadata level 4
+ *                                       the copies, list of start offsets
  * 11 cancelled  queue                   list of (partition, generation, offset, deliveries), list of (partition,
- *                                       highest evicted offset); from metadata level 4
+ *                                       highest evicted offset)
  * 12 late       queue                   see {@link LetterLedger}
  *
  *  totals       [lost records, [filtered records, cancelled records]]
@@ -35,7 +35,7 @@ import java.util.UUID;
  *  reason       optional text; absent if it equals the page's previous reason
  * </pre>
  *
- * <p>The fields in brackets are written only from metadata level 4, and only if they are set.
+ * <p>The fields in brackets are written only if they are set.
  */
 public final class QueueRecordFormat {
   static final int PARTITION = 1;

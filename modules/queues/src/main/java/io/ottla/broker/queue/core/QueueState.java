@@ -3,7 +3,6 @@ package io.ottla.broker.queue.core;
 import io.ottla.broker.coordinator.core.Now;
 import io.ottla.broker.coordinator.core.RecordReader;
 import io.ottla.broker.coordinator.core.StateRecord;
-import io.ottla.common.metadata.MetadataLevel;
 import io.ottla.common.metadata.queue.QueueDefinition;
 import io.ottla.common.metadata.queue.Webhook;
 import java.util.ArrayList;
@@ -16,7 +15,6 @@ import java.util.Objects;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.UUID;
-import java.util.function.IntSupplier;
 import java.util.function.ToLongFunction;
 import org.jspecify.annotations.Nullable;
 
@@ -31,7 +29,6 @@ public final class QueueState {
 
   private final QueueMemory memory;
   private final QueueRules rules;
-  private final IntSupplier level;
   private final ToLongFunction<QueueDefinition> lifetimeMs;
   private final NavigableMap<Integer, QueuePartition> partitions = new TreeMap<>();
   /** The partitions that may have entries. */
@@ -48,7 +45,7 @@ public final class QueueState {
   private @Nullable PushFailure lastFailure;
   /** The restarts of the webhook that have made the waiting retries due. */
   private long restarts;
-  /** Null until the queue has stored its seeks, which requires metadata level 4. */
+  /** Null until the queue has stored its seeks. */
   private @Nullable StoredSeeks storedSeeks;
   private boolean seeksChanged = true;
   private boolean held;
@@ -59,22 +56,20 @@ public final class QueueState {
   private boolean deliverable;
 
   /** Creates the state of a queue whose topic can remove a record at any time. */
-  public QueueState(QueueDefinition definition, QueueMemory memory, QueueRules rules, IntSupplier level) {
-    this(definition, memory, rules, level, _ -> 0);
+  public QueueState(QueueDefinition definition, QueueMemory memory, QueueRules rules) {
+    this(definition, memory, rules, _ -> 0);
   }
 
   /**
    * Creates an empty state.
    *
-   * @param level returns the metadata level, which determines the stored format
    * @param lifetimeMs returns the age up to which the topic keeps a queue's unsettled records
    */
-  public QueueState(QueueDefinition definition, QueueMemory memory, QueueRules rules, IntSupplier level,
+  public QueueState(QueueDefinition definition, QueueMemory memory, QueueRules rules,
       ToLongFunction<QueueDefinition> lifetimeMs) {
     this.definition = definition;
     this.memory = memory;
     this.rules = rules;
-    this.level = level;
     this.lifetimeMs = lifetimeMs;
     this.order = new KeyOrder(this, definition.settings().ordered());
   }
@@ -109,7 +104,7 @@ public final class QueueState {
       value.end();
     }
     active.putAll(partitions);
-    applyRestarts(definition.webhook());
+    applyRestarts();
   }
 
   private void restoreSeeks(StoredSeeks stored) {
@@ -132,13 +127,12 @@ public final class QueueState {
       List<QueuePartition> sought = partitions.values().stream()
           .filter(partition -> Lease.generationOf(next, partition.number()) != partition.generation()).toList();
       memory.add(definition.owner(), -heapBytes);
-      Webhook previous = definition.webhook();
       boolean filterChanged = !Objects.equals(definition.settings().filter(), next.settings().filter());
       definition = next;
       memory.add(definition.owner(), heapBytes);
       sought.forEach(QueuePartition::reset);
       order.setEnabled(next.settings().ordered(), partitions.values());
-      applyRestarts(previous);
+      applyRestarts();
       if (next.settings().deadLetterTopic() == null) {
         unreadable.resumeDead();
       }
@@ -151,21 +145,15 @@ public final class QueueState {
 
   /**
    * Makes the waiting retries due after a new URL or a resume. The stored count follows the changed pages, so the next
-   * coordinator repeats this step if it lacks any of them. Below metadata level 4 there is no count, and only a
-   * coordinator that has both revisions notices the change.
+   * coordinator repeats this step if it lacks any of them.
    */
-  private void applyRestarts(@Nullable Webhook previous) {
+  private void applyRestarts() {
     Webhook webhook = definition.webhook();
-    if (webhook == null || previous == null) {
-      return;
-    }
-    Long total = webhook.restarts();
-    if (total == null ? webhook.hasRestartedSince(previous) : total > restarts) {
+    Long total = webhook == null ? null : webhook.restarts();
+    if (total != null && total > restarts) {
       List.copyOf(active.values()).forEach(partition -> partition.deliveries().endRetryDelays());
-      if (total != null) {
-        restarts = total;
-        trailing.add(new StateRecord(key(QueueRecordFormat.RESTARTS), QueueRecordFormat.value().number(total).bytes()));
-      }
+      restarts = total;
+      trailing.add(new StateRecord(key(QueueRecordFormat.RESTARTS), QueueRecordFormat.value().number(total).bytes()));
     }
   }
 
@@ -386,12 +374,11 @@ public final class QueueState {
 
   /** Returns the records for all changes since the last call. Losing a suffix of them leaves a valid state. */
   public List<StateRecord> takeChanges() {
-    boolean checksSeeks = seeksChanged && level() >= MetadataLevel.RELEASE_0_3;
-    if (changed.isEmpty() && trailing.isEmpty() && !checksSeeks) {
+    if (changed.isEmpty() && trailing.isEmpty() && !seeksChanged) {
       return List.of();
     }
     List<StateRecord> records = new ArrayList<>();
-    if (checksSeeks) {
+    if (seeksChanged) {
       writeSeeks(records);
     }
     cancellations.writeChanges(records);
@@ -445,16 +432,8 @@ public final class QueueState {
 
   // ---- for the other classes of this package
 
-  int level() {
-    return level.getAsInt();
-  }
-
   long recordLifetimeMs() {
     return lifetimeMs.applyAsLong(definition);
-  }
-
-  boolean storesLosses() {
-    return level() >= MetadataLevel.RELEASE_0_3;
   }
 
   void countLost(long count) {

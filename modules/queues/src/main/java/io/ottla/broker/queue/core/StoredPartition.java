@@ -70,11 +70,9 @@ final class StoredPartition {
    * Adds the records for all changes. The header comes last: if a failover loses a suffix of the records, the next
    * offset has not passed a record whose entry is lost.
    */
-  void writeChanges(Header header, NavigableMap<Long, Entry> entries, boolean withLosses, List<StateRecord> out) {
-    LongFunction<Totals> totalsUpTo = lastOffset -> {
-      long lost = losses.writeUpTo(lastOffset);
-      return new Totals(withLosses ? lost : 0, filtered.writeUpTo(lastOffset), cancelled.writeUpTo(lastOffset));
-    };
+  void writeChanges(Header header, NavigableMap<Long, Entry> entries, List<StateRecord> out) {
+    LongFunction<Totals> totalsUpTo = lastOffset -> new Totals(losses.writeUpTo(lastOffset),
+        filtered.writeUpTo(lastOffset), cancelled.writeUpTo(lastOffset));
     pages.writeChanged(header.generation(), entries, totalsUpTo, out);
     if (headerChanged) {
       out.add(new StateRecord(headerKey(), QueueRecordFormat.header(header.generation(), header.next(), header.dead(),

@@ -11,9 +11,9 @@ import java.util.List;
 import java.util.UUID;
 
 /**
- * A write-ahead copy of the seeks in a queue's definition. From metadata level 4, every queue stores it before any
- * state that depends on it. After a quorum recovery from outdated metadata, the copy restores lost seeks, and its
- * absence reveals a lost deletion.
+ * A write-ahead copy of the seeks in a queue's definition. Every queue stores it before any state that depends on it.
+ * After a quorum recovery from outdated metadata, the copy restores lost seeks, and its absence reveals a lost
+ * deletion.
  *
  * @param discarded whether a deletion may have discarded the queue's progress
  */

@@ -8,7 +8,6 @@ import io.ottla.broker.coordinator.core.Now;
 import io.ottla.broker.coordinator.core.Opaque;
 import io.ottla.broker.coordinator.core.StateRecord;
 import io.ottla.broker.golden.GoldenFile;
-import io.ottla.common.metadata.MetadataLevel;
 import io.ottla.common.metadata.queue.QueueDefinition;
 import io.ottla.common.metadata.queue.QueueSettings;
 import io.ottla.common.record.Record;
@@ -64,7 +63,7 @@ class LetterRecordGoldenTest {
     QueueState state = new QueueState(
         new QueueDefinition("jobs", new UUID(3, 4), 5, TOPIC_ID, TIME_MS, "earliest", 6, List.of(),
             new QueueSettings(30_000, 1, List.of(), "dead", 100), null),
-        new QueueMemory(1 << 20), new QueueRules(), () -> MetadataLevel.RELEASE_0_3);
+        new QueueMemory(1 << 20), new QueueRules());
     state.restore(records, NOW);
     return state;
   }

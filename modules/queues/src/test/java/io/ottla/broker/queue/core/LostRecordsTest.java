@@ -2,7 +2,6 @@ package io.ottla.broker.queue.core;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.ottla.common.metadata.MetadataLevel;
 import java.util.List;
 import java.util.Set;
 import java.util.function.Consumer;
@@ -82,14 +81,5 @@ class LostRecordsTest {
       queue.failOver();
       assertThat(queue.counts().lost()).as("with %d records", kept).isEqualTo(lost);
     }
-  }
-
-  @Test
-  void theTotalIsStoredOnlyFromTheLevelThatEveryBrokerCanRead() {
-    queue.level = MetadataLevel.KAFKA_PROTOCOL;
-    queue.produceMany(0, 3);
-    queue.state.partition(0).trim(2);
-    assertThat(queue.counts().lost()).isEqualTo(2);
-    assertThat(lostAfterFailover()).isZero();
   }
 }

@@ -76,7 +76,7 @@ class PartialSeekTest {
     queue.flush();
 
     queue.state.close();
-    queue.state = new QueueState(copy.skippingGenerationsTo(1_000), queue.memory, new QueueRules(), () -> queue.level);
+    queue.state = new QueueState(copy.skippingGenerationsTo(1_000), queue.memory, new QueueRules());
     queue.load();
     queue.timeMs += 2 * QueueFixture.LEASE_MS;
     List<Message> rest = queue.receive(40);
@@ -95,7 +95,7 @@ class PartialSeekTest {
   void quorumRecoveryDoesNotEndARestore() {
     QueueDefinition restoring = new QueueDefinition("q", new UUID(1, 1), 1, new UUID(2, 2), 0, QueueDefinition.RESTORE,
         0, List.of(), QueueFixture.SETTINGS, null).skippingGenerationsTo(1_000);
-    QueueState state = new QueueState(restoring, queue.memory, new QueueRules(), () -> queue.level);
+    QueueState state = new QueueState(restoring, queue.memory, new QueueRules());
     assertThat(state.isRestoring()).isTrue();
     state.update(restoring.repositioning(List.of(0L)));
     assertThat(state.isRestoring()).isFalse();

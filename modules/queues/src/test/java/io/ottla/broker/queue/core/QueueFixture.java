@@ -5,7 +5,6 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import io.ottla.broker.coordinator.core.Now;
 import io.ottla.broker.coordinator.core.Opaque;
 import io.ottla.broker.coordinator.core.StateRecord;
-import io.ottla.common.metadata.MetadataLevel;
 import io.ottla.common.metadata.queue.QueueDefinition;
 import io.ottla.common.metadata.queue.QueueSettings;
 import io.ottla.common.record.Header;
@@ -39,7 +38,6 @@ final class QueueFixture {
   int reads;
   /** The reads that have returned records. */
   int fullReads;
-  int level = MetadataLevel.RELEASE_0_3;
   private long monotonicOriginMs;
   private long holders;
 
@@ -53,8 +51,7 @@ final class QueueFixture {
     IntStream.range(0, partitions).forEach(_ -> topic.add(new TreeMap<>()));
     state = new QueueState(
         new QueueDefinition("q", new UUID(1, 1), 1, new UUID(2, 2), 0, "earliest", 0, List.of(), settings, null),
-        memory,
-        new QueueRules(), () -> level);
+        memory, new QueueRules());
     cache = new ReadAhead(state);
   }
 
@@ -134,7 +131,7 @@ final class QueueFixture {
   void load() {
     monotonicOriginMs += 777_777;
     state.close();
-    state = new QueueState(state.definition(), memory, new QueueRules(), () -> level);
+    state = new QueueState(state.definition(), memory, new QueueRules());
     state.restore(compacted(), now());
     cache = new ReadAhead(state);
   }

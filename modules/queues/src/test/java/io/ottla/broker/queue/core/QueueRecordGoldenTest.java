@@ -9,7 +9,6 @@ import io.ottla.broker.coordinator.core.Now;
 import io.ottla.broker.coordinator.core.RecordReader;
 import io.ottla.broker.coordinator.core.StateRecord;
 import io.ottla.broker.golden.GoldenFile;
-import io.ottla.common.metadata.MetadataLevel;
 import io.ottla.common.metadata.queue.Generations;
 import io.ottla.common.metadata.queue.QueueDefinition;
 import io.ottla.common.metadata.queue.QueueSettings;
@@ -26,6 +25,7 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.UUID;
 import java.util.function.BiConsumer;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
 /** Released builds wrote the stored records to {@code __queue_state}, and must read what this build writes. */
@@ -48,7 +48,14 @@ class QueueRecordGoldenTest {
       state.partition(NUMBER).forget(33, 34);
       state.partition(NUMBER).reopen(64);
     }
-    assertThat(restored.takeChanges()).isEqualTo(stored(golden, "rewritten ", sample.takeChanges()));
+    assertThat(restored.takeChanges()).isEqualTo(stored(golden, "rewritten with a loss ", sample.takeChanges()));
+    // Release 0.2 stored neither the seeks nor the number of lost records.
+    QueueState withoutTotals = restore(Stream.of("type 2 record 1", "type 2 record 2", "type 1 record 1")
+        .map(name -> golden.releasedRecord("rewritten " + name)).toList());
+    assertThat(withoutTotals.partition(NUMBER).entriesFrom(0)).extracting(entry -> entry.offset)
+        .containsExactly(64L, 65L, 66L, 67L, 68L, 69L);
+    assertThat(withoutTotals.dying(100)).isEqualTo(sample.dying(100));
+    assertThat(withoutTotals.next(NUMBER)).isEqualTo(sample.next(NUMBER));
 
     BiConsumer<String, PushFailure> failure = (name, value) -> golden.check(name, value, QueueRecordFormat::failure,
         bytes -> QueueRecordFormat.failure(QueueRecordFormat.value(bytes)));
@@ -56,20 +63,20 @@ class QueueRecordGoldenTest {
     failure.accept("failure without status", new PushFailure(TIME_MS, null, "timeout"));
     golden.check("redrive cursor", sample.redriveCursor(), QueueRecordFormat::redrive,
         bytes -> QueueRecordFormat.redrive(QueueRecordFormat.value(bytes)));
-    QueueState losing = restore(List.of(), MetadataLevel.RELEASE_0_3);
+    QueueState losing = restore(List.of());
     losing.partition(NUMBER).admit(33, 0, NOW);
     losing.takeChanges();
     losing.partition(NUMBER).trim(40);
-    assertThat(restore(stored(golden, "lost ", losing.takeChanges()), MetadataLevel.RELEASE_0_3).counts(NUMBER, 40))
+    assertThat(restore(stored(golden, "lost ", losing.takeChanges())).counts(NUMBER, 40))
         .isEqualTo(new QueueCounts(0, 0, 0, 0, 0, 7));
-    assertThat(restore(stored(golden, "discarded ", discarding().takeChanges()), MetadataLevel.RELEASE_0_3)
+    assertThat(restore(stored(golden, "discarded ", discarding().takeChanges()))
         .counts(NUMBER, 34)).isEqualTo(new QueueCounts(0, 0, 0, 0, 0, 0, 5, 1, 0));
-    QueueState filtering = restore(List.of(), MetadataLevel.RELEASE_0_3);
+    QueueState filtering = restore(List.of());
     filtering.takeChanges();
     filtering.partition(NUMBER).countFiltered(33, 5);
     filtering.partition(NUMBER).admit(33, 0, NOW);
     // A failover has kept the page, but not the header.
-    assertThat(restore(stored(golden, "filtered ", filtering.takeChanges()).subList(0, 1), MetadataLevel.RELEASE_0_3)
+    assertThat(restore(stored(golden, "filtered ", filtering.takeChanges()).subList(0, 1))
         .counts(NUMBER, 34).filtered()).isEqualTo(5);
     QueueState restarted = restarted(List.of());
     assertThat(restarted(stored(golden, "restarted ", restarted.takeChanges())).takeChanges()).isEmpty();
@@ -112,7 +119,7 @@ class QueueRecordGoldenTest {
   }
 
   private static QueueState discarding() {
-    QueueState discarding = restore(List.of(), MetadataLevel.RELEASE_0_3);
+    QueueState discarding = restore(List.of());
     discarding.partition(NUMBER).admit(33, 0, NOW);
     discarding.takeChanges();
     discarding.partition(NUMBER).countFiltered(RunningTotal.IN_HEADER, 5);
@@ -139,14 +146,14 @@ class QueueRecordGoldenTest {
   private static QueueState restarted(List<StateRecord> records) {
     Webhook webhook = new Webhook("https://example.com/", 1_000, Webhook.State.ACTIVE, "", null, 0, 2L, null);
     QueueState state = new QueueState(QUEUE.with(QUEUE.settings(), webhook), new QueueMemory(1 << 20),
-        new QueueRules(), () -> MetadataLevel.RELEASE_0_3);
+        new QueueRules());
     state.restore(records, NOW);
     return state;
   }
 
   private static QueueState ordered(List<StateRecord> records) {
     QueueState state = new QueueState(QUEUE.with(QUEUE.settings().withOrdering(true), null), new QueueMemory(1 << 20),
-        new QueueRules(), () -> MetadataLevel.RELEASE_0_3);
+        new QueueRules());
     state.restore(records, NOW);
     return state;
   }
@@ -157,11 +164,7 @@ class QueueRecordGoldenTest {
   }
 
   private static QueueState restore(List<StateRecord> records) {
-    return restore(records, MetadataLevel.KAFKA_PROTOCOL);
-  }
-
-  private static QueueState restore(List<StateRecord> records, int level) {
-    QueueState state = new QueueState(QUEUE, new QueueMemory(1 << 20), new QueueRules(), () -> level);
+    QueueState state = new QueueState(QUEUE, new QueueMemory(1 << 20), new QueueRules());
     state.restore(records, NOW);
     return state;
   }

@@ -3,7 +3,6 @@ package io.ottla.broker.queue.core;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.ottla.broker.coordinator.core.StateRecord;
-import io.ottla.common.metadata.MetadataLevel;
 import io.ottla.common.metadata.queue.QueueDefinition;
 import java.util.List;
 import java.util.stream.LongStream;
@@ -18,9 +17,8 @@ class RecoveredQueueTest {
   private final QueueDefinition recovered = copy.skippingGenerationsTo(1_000);
 
   private void load(QueueDefinition definition) {
-    queue.level = MetadataLevel.RELEASE_0_3;
     queue.state.close();
-    queue.state = new QueueState(definition, queue.memory, new QueueRules(), () -> queue.level);
+    queue.state = new QueueState(definition, queue.memory, new QueueRules());
     queue.load();
   }
 
@@ -60,9 +58,8 @@ class RecoveredQueueTest {
 
   /** The first page of the seek overwrites the page of offsets 0 to 31, and the header is lost. */
   @ParameterizedTest
-  @ValueSource(ints = {MetadataLevel.KAFKA_PROTOCOL, MetadataLevel.RELEASE_0_3})
-  void lostSeekWithPagesButNoHeaderSkipsNoRecord(int level) {
-    queue.level = level;
+  @ValueSource(booleans = {false, true})
+  void lostSeekWithPagesButNoHeaderSkipsNoRecord(boolean storedWithoutSeeks) {
     queue.produceMany(0, 40);
     queue.receive(40);
     queue.flush();
@@ -70,6 +67,9 @@ class RecoveredQueueTest {
     queue.receive(1);
     queue.state.takeChanges().stream().takeWhile(record -> record.key()[0] != QueueRecordFormat.PARTITION)
         .forEach(queue.log::add);
+    if (storedWithoutSeeks) {
+      queue.log.removeIf(record -> record.key()[0] == QueueRecordFormat.SEEKS);
+    }
     load(recovered);
     queue.flush();
     load(recovered);
