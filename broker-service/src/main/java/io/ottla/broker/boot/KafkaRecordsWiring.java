@@ -5,7 +5,6 @@ import io.ottla.broker.kafka.api.records.LogApis;
 import io.ottla.broker.kafka.api.records.ProduceApis;
 import io.ottla.broker.kafka.api.transaction.TransactionApis;
 import io.ottla.broker.records.RecordFacade;
-import io.ottla.broker.runtime.BrokerView;
 import io.ottla.broker.transaction.TransactionFacade;
 import io.ottla.common.fault.NodeFaults;
 import io.ottla.common.time.MonotonicClock;
@@ -31,9 +30,8 @@ class KafkaRecordsWiring {
   }
 
   @Bean
-  TransactionApis kafkaTransactionApis(RecordFacade records, TransactionFacade transactions, BrokerView view,
-      MonotonicClock clock,
+  TransactionApis kafkaTransactionApis(RecordFacade records, TransactionFacade transactions, MonotonicClock clock,
       NodeFaults faults) {
-    return new TransactionApis(records, transactions, view, clock, faults::wallMs);
+    return new TransactionApis(records, transactions, clock, faults::wallMs);
   }
 }

@@ -82,7 +82,6 @@ public final class AuthorizedKafkaGroups {
 
   public Joined join(Join join, KafkaGroupSettings settings) {
     require(READ, join.group());
-    coordinators.requireMetadataLevel();
     context.requireConnected();
     MemberSettings owner = owner();
     Joined joined = coordinators
@@ -119,7 +118,6 @@ public final class AuthorizedKafkaGroups {
     if (topics != null && !denied(DESCRIBE, topics.stream()).isEmpty()) {
       return Optional.empty();
     }
-    coordinators.requireMetadataLevel();
     if (beat.epoch() >= ConsumerHeartbeats.JOIN) {
       context.requireConnected();
     }

@@ -14,7 +14,6 @@ import io.ottla.broker.security.Access;
 import io.ottla.broker.security.RequestContext;
 import io.ottla.common.error.ErrorCode;
 import io.ottla.common.error.OttlaException;
-import io.ottla.common.metadata.MetadataLevel;
 import io.ottla.common.security.Acl;
 import io.ottla.common.security.AclOperation;
 import io.ottla.common.security.ResourceType;
@@ -171,12 +170,6 @@ public final class AuthorizedShareGroups {
 
   private void require(AclOperation operation, String group) {
     access.require(context, operation, ResourceType.GROUP, group);
-    int level = coordinators.metadataLevel();
-    if (level < MetadataLevel.RELEASE_0_3) {
-      throw ErrorCode.UNSUPPORTED_LEVEL.exception("Share groups need " + MetadataLevel.FEATURE + " "
-          + MetadataLevel.RELEASE_0_3 + ", but the cluster has " + level
-          + ". To raise the level, run: ottla features upgrade.");
-    }
   }
 
   private <A> A call(String group, BiFunction<ShareGroups, Now, CoordinatorResult<A>> operation) {

@@ -12,8 +12,6 @@ import io.ottla.broker.records.fetch.PartitionOffsets;
 import io.ottla.broker.runtime.Futures;
 import io.ottla.common.error.ErrorCode;
 import io.ottla.common.memory.HeldMemory;
-import io.ottla.common.metadata.MetadataImage;
-import io.ottla.common.metadata.MetadataLevel;
 import io.ottla.common.metadata.PartitionState;
 import io.ottla.common.metadata.queue.QueueDefinition;
 import java.util.Comparator;
@@ -71,8 +69,7 @@ public final class GroupAdmin {
    * yet. The request is not retried, because a queue's HTTP workers do not depend on that coordinator.
    */
   public Optional<List<ShareMessages.Subscriber>> shareConsumers(String group, String topic) {
-    MetadataImage image = cluster.image();
-    if (image.level() < MetadataLevel.RELEASE_0_3 || image.offsetsTopic().isEmpty()) {
+    if (cluster.image().offsetsTopic().isEmpty()) {
       return Optional.of(List.of());
     }
     CompletableFuture<List<ShareMessages.Subscriber>> response =

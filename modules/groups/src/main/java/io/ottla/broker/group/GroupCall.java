@@ -112,8 +112,8 @@ public sealed interface GroupCall<A> {
    * @param poll the poll's random id; a request with the same id is a retry of the same poll
    * @param server the epoch of the broker that serves the poll; the poll ends if that broker goes out of service
    * @param withinMs the time within which the poll must end; the member's session does not expire during this time
-   * @param received the id of the last poll whose response the client received, if the client specifies it; see
-   *     {@link Poll#checksReceipt}
+   * @param received the id of the last poll whose response the client received, if the client specifies it. The
+   *     coordinator delivers the records of a later poll again
    */
   record BeginPoll(String group, String member, long poll, long server, long withinMs, @Nullable Long received)
       implements
@@ -167,7 +167,7 @@ public sealed interface GroupCall<A> {
    * Commits offsets for a group without acting as one of its members.
    *
    * @param user the authenticated user to charge, who may hold at most half of the memory for group state, or null
-   * @param mirrored whether a mirror has copied the offsets from its source; requires metadata level 5
+   * @param mirrored whether a mirror has copied the offsets from its source
    */
   record CommitForGroup(String group, List<OffsetCommit> offsets, @Nullable String user,
       @JsonInclude(JsonInclude.Include.NON_DEFAULT) boolean mirrored) implements GroupCall<Boolean> {
@@ -191,8 +191,7 @@ public sealed interface GroupCall<A> {
    * have pending offsets when it arrives, and fails with UNSTABLE_OFFSET_COMMIT if they do not end in time.
    *
    * @param withStarts selects the view for backups and monitoring instead. It also has the start positions that the
-   *     offset reset policy chose, and ignores pending offsets without waiting. An older coordinator returns only
-   *     commits
+   *     offset reset policy chose, and ignores pending offsets without waiting.
    */
   record Committed(String group, boolean withStarts) implements GroupCall<List<OffsetCommit>> {
     public Committed(String group) {
@@ -302,7 +301,7 @@ public sealed interface GroupCall<A> {
     }
   }
 
-  /** Returns the members of a share group that subscribe to a topic. Requires metadata level 4. */
+  /** Returns the members of a share group that subscribe to a topic. */
   record ShareSubscribers(String group, String topic) implements GroupCall<List<ShareMessages.Subscriber>> {}
 
   /** Lists the share groups in the memory of this broker's coordinators. It is never sent to another broker. */

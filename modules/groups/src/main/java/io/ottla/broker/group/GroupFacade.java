@@ -5,8 +5,6 @@ import io.ottla.broker.records.tail.AuthorizedTail;
 import io.ottla.broker.runtime.BrokerView;
 import io.ottla.broker.security.Access;
 import io.ottla.broker.security.RequestContext;
-import io.ottla.common.error.ErrorCode;
-import io.ottla.common.metadata.MetadataLevel;
 import io.ottla.common.security.Caller;
 import java.util.List;
 import java.util.function.BooleanSupplier;
@@ -37,11 +35,6 @@ public final class GroupFacade {
     return new AuthorizedShareGroups(localCoordinators(context), access, context);
   }
 
-  /** Returns whether the cluster's metadata level supports share groups. */
-  public boolean hasShareGroups() {
-    return view.image().level() >= MetadataLevel.RELEASE_0_3;
-  }
-
   private LocalCoordinators localCoordinators(RequestContext context) {
     List<Caller> callers = List.of(context.caller());
     return new LocalCoordinators(view, gateways.groups(callers, () -> true), adminGateways.admin(callers),
@@ -52,16 +45,6 @@ public final class GroupFacade {
   GroupGateway forTail(AuthorizedTail tail) {
     // No newer request of the client can race with the tail's own commits, so they also apply after it disconnects.
     return authorized(tail.context(), () -> true);
-  }
-
-  /** Throws unless every coordinator enforces that the members of a group have the same filter. */
-  void requireFilterSupport() {
-    int level = view.image().level();
-    if (level < MetadataLevel.RELEASE_0_3) {
-      throw ErrorCode.UNSUPPORTED_LEVEL.exception("A filtered tail of a group requires metadata level "
-          + MetadataLevel.RELEASE_0_3 + ", but the cluster has level " + level
-          + ". Upgrade all nodes, then run: ottla features upgrade");
-    }
   }
 
   /** Removes a tail's own member from its group, even if the client is gone or has lost its permissions. */

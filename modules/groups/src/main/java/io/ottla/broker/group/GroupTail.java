@@ -88,9 +88,6 @@ public final class GroupTail {
    */
   public void join(String filter) {
     session.requireServing();
-    if (!filter.isEmpty()) {
-      facade.requireFilterSupport();
-    }
     holdIdleMemory();
     for (TopicImage topic : session.options().follow() ? List.<TopicImage>of() : session.topics()) {
       IntStream.range(0, topic.partitions().size())

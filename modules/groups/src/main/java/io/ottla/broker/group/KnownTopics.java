@@ -47,7 +47,6 @@ record KnownTopics(MetadataImage image, Topics topics, ReadAuthorizer authorizer
   }
 
   void applyTo(GroupCoordinator groups) {
-    groups.updateLevel(image.level());
     groups.updateTopics(topics, image.index());
     groups.updateBrokers(this::isInService);
   }

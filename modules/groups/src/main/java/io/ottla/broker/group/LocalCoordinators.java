@@ -11,7 +11,6 @@ import io.ottla.common.error.OttlaException;
 import io.ottla.common.metadata.BrokerRegistration;
 import io.ottla.common.metadata.InternalTopic;
 import io.ottla.common.metadata.MetadataImage;
-import io.ottla.common.metadata.MetadataLevel;
 import io.ottla.common.metadata.queue.QueueDefinition;
 import io.ottla.common.metadata.queue.QueueKind;
 import io.ottla.common.time.MonotonicClock;
@@ -59,16 +58,6 @@ final class LocalCoordinators {
     return view.image().topic(partition.topic()).flatMap(topic -> topic.partition(partition.partition())).isPresent();
   }
 
-  /** Checks that every broker can read the records that are stored for Kafka members. */
-  void requireMetadataLevel() {
-    int level = view.image().level();
-    if (level < MetadataLevel.KAFKA_PROTOCOL) {
-      throw ErrorCode.UNSUPPORTED_LEVEL.exception("Kafka clients can join groups only at " + MetadataLevel.FEATURE + " "
-          + MetadataLevel.KAFKA_PROTOCOL + ", but the cluster has " + level
-          + ". To raise the level, run: ottla features upgrade.");
-    }
-  }
-
   /**
    * Executes an operation, and waits until its result is committed or the client has disconnected.
    *
@@ -104,10 +93,6 @@ final class LocalCoordinators {
       call(new GroupCall.ListShareGroups(led), () -> true).forEach(one -> groups.put(one.group(), one));
     }
     return List.copyOf(groups.values());
-  }
-
-  int metadataLevel() {
-    return view.image().level();
   }
 
   private <A> A call(GroupCall<A> call, BooleanSupplier isLeader) {

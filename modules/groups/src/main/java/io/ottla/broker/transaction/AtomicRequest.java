@@ -27,7 +27,6 @@ import io.ottla.common.error.OttlaException;
 import io.ottla.common.error.Outcome;
 import io.ottla.common.memory.HeldMemory;
 import io.ottla.common.metadata.MetadataImage;
-import io.ottla.common.metadata.MetadataLevel;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -135,7 +134,7 @@ final class AtomicRequest {
         throw rejection(e);
       }
       commit(producer, stored);
-      return new AtomicWriteResult(results, false, windowMs(start));
+      return new AtomicWriteResult(results, false, start.windowMs());
     }
   }
 
@@ -181,7 +180,7 @@ final class AtomicRequest {
   }
 
   private AtomicWriteResult replay(WriteStart start, HeldMemory memory) {
-    return new AtomicWriteResult(storedResults(Objects.requireNonNull(start.result()), memory), true, windowMs(start));
+    return new AtomicWriteResult(storedResults(Objects.requireNonNull(start.result()), memory), true, start.windowMs());
   }
 
   /** Routes the records as the committed attempt did, whose keys may have had another schema than today's. */
@@ -201,11 +200,6 @@ final class AtomicRequest {
     RecordResults results = new RecordResults(topics.size());
     IntStream.range(0, topics.size()).forEach(index -> results.written(index, UNKNOWN, UNKNOWN, UNKNOWN));
     return results;
-  }
-
-  /** Below level 4, a coordinator that evicts keys at any time can take over, so no window holds. */
-  private long windowMs(WriteStart start) {
-    return router.image().level() >= MetadataLevel.RELEASE_0_3 ? start.windowMs() : 0;
   }
 
   /** Starts the transaction, and waits while an earlier request with the same key is in progress. */

@@ -3,7 +3,6 @@ package io.ottla.broker.transaction;
 import io.ottla.broker.group.GroupGateway;
 import io.ottla.broker.records.ClusterRecordGateway;
 import io.ottla.broker.records.produce.ProducePath;
-import io.ottla.broker.records.produce.ProduceRules;
 import io.ottla.broker.runtime.BrokerView;
 import io.ottla.common.memory.HeldMemory;
 import io.ottla.common.security.Caller;
@@ -24,7 +23,6 @@ public interface AtomicWriteGateway {
   /** Returns a gateway whose batches take the same path to the leaders as those of {@code records}. */
   static AtomicWriteGateway of(BrokerView view, ClusterRecordGateway records, TransactionGateway transactions) {
     return (command, caller, groups, memory) -> {
-      ProduceRules.requireKafkaLevel("Transactions", view.image());
       String user = caller.principal().equals(Caller.ANONYMOUS) ? "" : caller.principal();
       ProducePath path = records.producePath(List.of(caller));
       return new AtomicRequest(command, new AtomicRequest.Context(path.router(), path.sender(), path.schemas(),

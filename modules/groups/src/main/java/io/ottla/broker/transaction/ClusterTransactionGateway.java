@@ -14,7 +14,6 @@ import io.ottla.common.error.Outcome;
 import io.ottla.common.metadata.BrokerRegistration;
 import io.ottla.common.metadata.Endpoint;
 import io.ottla.common.metadata.InternalTopic;
-import io.ottla.common.metadata.MetadataLevel;
 import io.ottla.common.time.MonotonicClock;
 import io.ottla.common.wire.admin.CreateTransactionTopicRequest;
 import java.util.Comparator;
@@ -44,7 +43,6 @@ public final class ClusterTransactionGateway implements TransactionGateway {
           ErrorCode.INVALID_TXN_STATE, ErrorCode.IDEMPOTENCY_KEY_REUSED);
 
   private final BrokerView view;
-  private final AdminGateway admin;
   private final Executor executor;
   private final CoordinatorRouter<TransactionCalls> router;
   /** Limits the concurrent listings, whose memory is known only when they are complete. */
@@ -57,26 +55,15 @@ public final class ClusterTransactionGateway implements TransactionGateway {
   public ClusterTransactionGateway(BrokerView view, TransactionCalls local, Function<Endpoint, TransactionCalls> peers,
       AdminGateway admin, MonotonicClock clock, Executor executor) {
     this.view = view;
-    this.admin = admin;
     this.executor = executor;
-    this.router =
-        new CoordinatorRouter<>(InternalTopic.TRANSACTIONS, view, local, peers, this::createTopic, clock);
+    this.router = new CoordinatorRouter<>(InternalTopic.TRANSACTIONS, view, local, peers,
+        () -> admin.administer(new CreateTransactionTopicRequest()), clock);
   }
 
   @Override
   public Optional<BrokerRegistration> coordinator(String id) {
     router.createTopic();
     return router.coordinator(id);
-  }
-
-  private void createTopic() {
-    int level = view.image().level();
-    if (level < MetadataLevel.KAFKA_PROTOCOL) {
-      throw ErrorCode.UNSUPPORTED_LEVEL
-          .exception("Transactions require " + MetadataLevel.FEATURE + " " + MetadataLevel.KAFKA_PROTOCOL
-              + ", but the cluster has " + level + ". To raise the level, run: ottla features upgrade.");
-    }
-    admin.administer(new CreateTransactionTopicRequest());
   }
 
   @Override

@@ -6,8 +6,6 @@ import io.ottla.broker.runtime.BrokerView;
 import io.ottla.common.error.OttlaException;
 import io.ottla.common.error.Outcome;
 import io.ottla.common.metadata.InternalTopic;
-import io.ottla.common.metadata.MetadataImage;
-import io.ottla.common.metadata.MetadataLevel;
 import java.time.Duration;
 import java.util.List;
 import java.util.Set;
@@ -60,9 +58,7 @@ public final class HangingTransactionResolver {
 
   /** Checks the overdue transactions once. They all stay open if any transaction coordinator is unavailable. */
   public void resolve() {
-    MetadataImage image = view.image();
-    // An older coordinator does not confirm its responses, and cannot report an outcome.
-    if (image.level() < MetadataLevel.RELEASE_0_3 || image.topic(InternalTopic.TRANSACTIONS).isEmpty()) {
+    if (view.image().topic(InternalTopic.TRANSACTIONS).isEmpty()) {
       return;
     }
     List<OverdueTransaction> candidates = olderThan.apply(overdueMs);

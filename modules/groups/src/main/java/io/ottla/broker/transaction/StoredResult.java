@@ -20,8 +20,8 @@ import java.util.stream.Collectors;
  * topic, in the order of the topics' first records. There is one offset for each record that does not directly follow
  * the request's previous record in its partition, with the number of records since the last such entry.
  *
- * <p>An encoded key contains its schema's id. If any key has a schema, which requires metadata level 4, {@code
- * ;id,id,…} follows, with one id or 0 per topic.
+ * <p>An encoded key contains its schema's id. If any key has a schema, {@code ;id,id,…} follows, with one id or 0 per
+ * topic.
  */
 final class StoredResult {
   private static final String VERSION = "1";

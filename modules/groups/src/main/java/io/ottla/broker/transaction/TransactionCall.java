@@ -93,7 +93,7 @@ public sealed interface TransactionCall<A> {
    * Returns the state of an id.
    *
    * @param confirmed whether the coordinator must commit a record to prove that it is current. A caller that ends a
-   *     transaction because of the response must set it. An older broker ignores it.
+   *     transaction because of the response must set it.
    */
   record Describe(String id, @JsonInclude(JsonInclude.Include.NON_DEFAULT) boolean confirmed)
       implements
@@ -121,8 +121,8 @@ public sealed interface TransactionCall<A> {
   record Listing(List<TransactionDescription> transactions) {}
 
   /**
-   * Returns those of the producers whose transaction is known to have committed. It is routed like {@link ListAll}, is
-   * always confirmed, and requires metadata level 4.
+   * Returns those of the producers whose transaction is known to have committed. It is routed like {@link ListAll}, and
+   * is always confirmed.
    */
   record FindCommits(List<Integer> partitions, List<Producer> producers) implements TransactionCall<Commits> {
     @Override

@@ -15,10 +15,7 @@ import java.util.Optional;
  * rejects it with CONCURRENT_TRANSACTIONS.
  */
 public interface TransactionGateway extends TransactionVerifier {
-  /**
-   * Returns the broker that coordinates an id, if there is one. The first lookup creates the transaction state topic,
-   * which fails with UNSUPPORTED_LEVEL below metadata level 3.
-   */
+  /** Returns the broker that coordinates an id, if there is one. The first lookup creates the state topic. */
   Optional<BrokerRegistration> coordinator(String id);
 
   /**

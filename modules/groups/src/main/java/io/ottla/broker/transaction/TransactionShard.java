@@ -16,7 +16,6 @@ import io.ottla.broker.transaction.core.TransactionCoordinator;
 import io.ottla.broker.transaction.core.TransactionDescription;
 import io.ottla.common.error.ErrorCode;
 import io.ottla.common.error.OttlaException;
-import io.ottla.common.metadata.MetadataLevel;
 import io.ottla.common.wire.WireJson;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
@@ -175,12 +174,11 @@ final class TransactionShard implements Coordinator, StateStore.Listener<Transac
 
   /**
    * An unreadable id may have an open transaction of any producer, so a listing fails if its caller may end the
-   * transactions that are missing from it. Version 0.2 does that without requesting a confirmation.
+   * transactions that are missing from it.
    */
   private CoordinatorResult<List<TransactionDescription>> list(TransactionCoordinator core,
       TransactionCall.ListAll call) {
-    if (!core.unreadableIds().isEmpty()
-        && (call.confirmed() || (call.onlyOpen() && services.view().image().level() < MetadataLevel.RELEASE_0_3))) {
+    if (!core.unreadableIds().isEmpty() && call.confirmed()) {
       throw ErrorCode.LEADER_NOT_AVAILABLE.exception("Cannot list all open transactions, because a coordinator cannot "
           + "read the stored state of a transactional id. If a newer version wrote it, upgrade the brokers.");
     }

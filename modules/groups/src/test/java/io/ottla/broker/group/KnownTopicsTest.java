@@ -15,7 +15,7 @@ class KnownTopicsTest {
   void aChangeOfOnlyAGroupsSettingsReachesTheCoordinators() {
     KnownTopics before = KnownTopics.none((_, _, _) -> true);
     KnownTopics after = before.after(MetadataDelta.of(before.image(), 1, 1,
-        List.of(new MetadataRecord.FeatureLevel(MetadataLevel.FEATURE, MetadataLevel.RELEASE_0_3),
+        List.of(new MetadataRecord.FeatureLevel(MetadataLevel.FEATURE, MetadataLevel.RELEASE_0_4),
             new MetadataRecord.ConfigRecord(ConfigResource.group("g"), "consumer.session.timeout.ms", "50000"))));
 
     assertThat(after.topics().groupConfigs("g")).isEqualTo(Map.of("consumer.session.timeout.ms", "50000"));

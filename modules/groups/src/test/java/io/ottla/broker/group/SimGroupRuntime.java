@@ -28,7 +28,7 @@ import org.jspecify.annotations.Nullable;
  */
 public final class SimGroupRuntime {
   private static final MetadataImage LEVEL = MetadataDelta.apply(MetadataImage.EMPTY, 1, 1,
-      List.of(new MetadataRecord.FeatureLevel(MetadataLevel.FEATURE, MetadataLevel.RELEASE_0_3)));
+      List.of(new MetadataRecord.FeatureLevel(MetadataLevel.FEATURE, MetadataLevel.RELEASE_0_4)));
 
   private final CoordinatorRuntime<GroupShard> runtime;
   private KnownTopics known = KnownTopics.none((_, _, _) -> true);

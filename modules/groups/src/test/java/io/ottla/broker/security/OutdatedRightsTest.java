@@ -76,7 +76,7 @@ class OutdatedRightsTest {
 
   @Test
   void aRightThatIsNewsHereIsLookedForBeforeAnythingIsDenied() {
-    log.add(new MetadataRecord.FeatureLevel(MetadataLevel.FEATURE, MetadataLevel.SECURITY));
+    log.add(new MetadataRecord.FeatureLevel(MetadataLevel.FEATURE, MetadataLevel.RELEASE_0_4));
     log.add(allow(AclOperation.WRITE, ResourceType.TOPIC, "orders"),
         allow(AclOperation.DESCRIBE, ResourceType.GROUP, "ga"));
     cutOff = true;

@@ -135,15 +135,13 @@ class AtomicWriteTest {
 
   @BeforeEach
   void createTopics() {
-    metadata.add(new MetadataRecord.FeatureLevel(MetadataLevel.FEATURE, MetadataLevel.KAFKA_PROTOCOL));
+    metadata.add(new MetadataRecord.FeatureLevel(MetadataLevel.FEATURE, MetadataLevel.RELEASE_0_4));
     debits = metadata.create("debits", 3, 1);
     metadata.create("credits", 2, 2);
   }
 
   @Test
-  void aWriteReportsTheCoordinatorsWindowFromLevelFourAndItsLackOfMemory() {
-    assertThat(write("k", transfer()).windowMs()).isZero();
-    metadata.add(new MetadataRecord.FeatureLevel(MetadataLevel.FEATURE, MetadataLevel.RELEASE_0_3));
+  void aWriteReportsTheCoordinatorsWindowAndItsLackOfMemory() {
     assertThat(write("k", transfer()).windowMs()).isEqualTo(86_400_000);
     transactions.before = failing(TransactionCall.BeginWrite.class, ErrorCode.OVERLOADED);
     fails(ErrorCode.TOO_MANY_KEYS, () -> write("other", transfer()));
@@ -302,7 +300,6 @@ class AtomicWriteTest {
 
   /** Gives the keys and values of the topic debits the Avro type int, and sends JSON from now on. */
   private void typeDebits() {
-    metadata.add(new MetadataRecord.FeatureLevel(MetadataLevel.FEATURE, MetadataLevel.RELEASE_0_3));
     for (String part : List.of("key", "value")) {
       register("debits-" + part, "\"int\"");
       set("debits", part + ".schema.validation", "full");
@@ -474,11 +471,5 @@ class AtomicWriteTest {
     assertThat(write("k", transfer()).replayed()).isFalse();
     assertThat(transactions.outcomes()).containsExactly(false, true);
     assertThat(transactions.decisions).extracting(decision -> decision.marker().producerId()).doesNotHaveDuplicates();
-  }
-
-  @Test
-  void aClusterBelowLevelThreeRejectsTheRequest() {
-    metadata = MetadataLog.withBrokers(1);
-    fails(ErrorCode.UNSUPPORTED_LEVEL, () -> write(null, transfer()));
   }
 }

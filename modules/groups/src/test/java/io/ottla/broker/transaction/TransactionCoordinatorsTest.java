@@ -27,8 +27,6 @@ import io.ottla.common.error.ErrorCode;
 import io.ottla.common.error.OttlaException;
 import io.ottla.common.id.TopicIdPartition;
 import io.ottla.common.metadata.MetadataImage;
-import io.ottla.common.metadata.MetadataLevel;
-import io.ottla.common.metadata.MetadataRecord;
 import io.ottla.common.record.Record;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -401,8 +399,6 @@ class TransactionCoordinatorsTest {
 
     assertThat(committed(new TransactionCall.ListAll(List.of(0), false, false)).resultNow().transactions())
         .extracting(TransactionDescription::id).containsExactly("other");
-    assertFailed(LEADER_NOT_AVAILABLE, committed(open));
-    metadata.add(new MetadataRecord.FeatureLevel(MetadataLevel.FEATURE, MetadataLevel.RELEASE_0_3));
     assertThat(committed(open).resultNow().transactions()).isEmpty();
     assertFailed(LEADER_NOT_AVAILABLE, committed(new TransactionCall.ListAll(List.of(0), true, true)));
   }

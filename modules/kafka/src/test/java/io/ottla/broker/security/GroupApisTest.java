@@ -164,7 +164,7 @@ class GroupApisTest {
     log.add(new ConfigRecord(ConfigResource.CLUSTER, ClusterConfigs.OFFSETS_TOPIC_ID,
         log.create("offsets", 1, 1).toString()));
 
-    log.add(new FeatureLevel(MetadataLevel.FEATURE, MetadataLevel.KAFKA_PROTOCOL));
+    log.add(new FeatureLevel(MetadataLevel.FEATURE, MetadataLevel.RELEASE_0_4));
     image = log.image();
     GroupCoordinators.ReadAuthorizer readable = MemberOwner.readAuthorizer(new AclEnforcer(security, _ -> {}));
     groups = new FakeGroups(image, (_, member, topic) -> readable.allow(securityImage(), member, topic));
@@ -491,15 +491,6 @@ class GroupApisTest {
 
     assertThat(describeConsumerGroup().data().groups().getFirst().members())
         .flatExtracting(member -> member.subscribedTopicNames()).containsExactly("orders");
-  }
-
-  @Test
-  void belowMetadataLevel3OffsetsWorkButJoiningNamesTheUpgradeCommand() {
-    image = log.image(image.index() - 1);
-
-    assertThat(errors(commit("", -1, "orders"))).isEmpty();
-    assertThat(join("", 10_000).error()).isEqualTo(Errors.UNSUPPORTED_VERSION);
-    assertThat(joinByHeartbeat(null, "orders").data().errorMessage()).contains("ottla features upgrade");
   }
 
   @ParameterizedTest

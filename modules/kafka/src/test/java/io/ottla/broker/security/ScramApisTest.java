@@ -60,13 +60,12 @@ import org.junit.jupiter.api.Test;
 /** The Kafka APIs for SCRAM credentials, with ACLs enabled and a controller that records the requests. */
 class ScramApisTest {
   private static final short VERSION = 0;
-  private static final MetadataImage USERS = MetadataDelta.apply(MetadataImage.EMPTY, 1, 1, List.of(
+
+  private final MetadataImage image = MetadataDelta.apply(MetadataImage.EMPTY, 1, 1, List.of(
       new MetadataRecord.RegisterBroker(1, new UUID(0, 1), List.of(new UUID(1, 1)), List.of(), null,
           MetadataLevel.FEATURES),
       new FeatureLevel(MetadataLevel.FEATURE, MetadataLevel.RELEASE_0_4), new UserRecord(new User("alice", "v", true)),
-      new UserRecord(new User("bob", "v", true))));
-
-  private MetadataImage image = MetadataDelta.apply(USERS, 2, 1, List.of(
+      new UserRecord(new User("bob", "v", true)),
       new ScramCredentialRecord(ScramCredential.of(new ScramCredential.Id("alice", null, ScramMechanism.SCRAM_SHA_512),
           new byte[1], 8192, new byte[64]))));
   private String caller = "admin";

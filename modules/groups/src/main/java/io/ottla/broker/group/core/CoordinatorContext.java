@@ -11,7 +11,6 @@ import io.ottla.common.error.ErrorCode;
 import io.ottla.common.error.OttlaException;
 import io.ottla.common.error.Outcome;
 import io.ottla.common.id.TopicIdPartition;
-import io.ottla.common.metadata.MetadataLevel;
 import io.ottla.common.metadata.settings.GroupConfigs;
 import java.nio.charset.StandardCharsets;
 import java.util.Collection;
@@ -43,7 +42,6 @@ class CoordinatorContext {
   private final Set<String> settledGroups = new TreeSet<>();
   private @Nullable Topics topics;
   private long metadataIndex = -1;
-  private int level = MetadataLevel.FIRST;
   private LongPredicate inService = _ -> true;
   private boolean replayed;
   private boolean closed;
@@ -195,21 +193,6 @@ class CoordinatorContext {
   /** Returns the session timeout of a group's members that use the consumer protocol (KIP-848). */
   long consumerSessionTimeoutMs(String group) {
     return GroupConfigs.sessionTimeoutMs(topics().groupConfigs(group), settings().sessionTimeoutMs());
-  }
-
-  void updateLevel(int current) {
-    level = Math.max(level, current);
-  }
-
-  /** Returns whether all brokers can read the records of this metadata level. */
-  boolean hasLevel(int required) {
-    return level >= required;
-  }
-
-  /** Returns the offset to store for a commit. Older brokers cannot handle a negative one, so it then deletes. */
-  @Nullable
-  CommittedOffset storable(CommittedOffset offset) {
-    return offset.isPosition() || hasLevel(MetadataLevel.RELEASE_0_3) ? offset : null;
   }
 
   void updateBrokers(LongPredicate serving) {

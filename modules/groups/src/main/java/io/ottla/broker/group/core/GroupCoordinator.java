@@ -16,7 +16,6 @@ import io.ottla.broker.group.core.GroupStore.AppendFailure;
 import io.ottla.common.error.ErrorCode;
 import io.ottla.common.error.OttlaException;
 import io.ottla.common.id.TopicIdPartition;
-import io.ottla.common.metadata.MetadataLevel;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashSet;
@@ -165,11 +164,6 @@ public final class GroupCoordinator implements StateMachine {
     }
   }
 
-  /** Updates the cluster's metadata level, which determines the records that the coordinator may write. */
-  public void updateLevel(int level) {
-    context.updateLevel(level);
-  }
-
   /**
    * Updates the coordinator's view of the brokers. Must be called when brokers may have joined or left.
    *
@@ -258,7 +252,7 @@ public final class GroupCoordinator implements StateMachine {
     }
     context.writeOwn(
         expiration.due(() -> readableGroups().iterator(), context.topics(), context.settings().offsetsRetentionMs(),
-            context.hasLevel(MetadataLevel.RELEASE_0_3), now));
+            now));
     return failures;
   }
 

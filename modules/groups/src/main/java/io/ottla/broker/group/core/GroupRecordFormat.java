@@ -38,8 +38,8 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>A Kafka client's member record has version 2, in which the fields of {@link KafkaRecordFormat} follow the seeks.
  * If the member has assignment epochs, they come last, and the record has version 3. An abandoned offset has
- * version 2, which ends with the time of the abandonment. Both versions require metadata level 4. A mirrored
- * offset has version 3, which has the fields of version 2 and requires metadata level 5.
+ * version 2, which ends with the time of the abandonment. A mirrored offset has version 3, which has the fields of
+ * version 2.
  */
 final class GroupRecordFormat {
   private static final int EMPTIED = 1;

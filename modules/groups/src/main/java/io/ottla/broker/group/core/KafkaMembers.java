@@ -7,7 +7,6 @@ import io.ottla.broker.group.core.GroupEntry.OfMember;
 import io.ottla.common.error.ErrorCode;
 import io.ottla.common.error.OttlaException;
 import io.ottla.common.id.TopicIdPartition;
-import io.ottla.common.metadata.MetadataLevel;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
@@ -130,7 +129,7 @@ final class KafkaMembers {
   /** Returns the assignment epochs of the partitions that a member keeps in its next epoch. */
   private SortedMap<TopicIdPartition, Integer> assignmentEpochs(@Nullable MemberState before, MemberState next) {
     SortedMap<TopicIdPartition, Integer> epochs = new TreeMap<>();
-    if (before != null && !next.isClassic() && context.hasLevel(MetadataLevel.RELEASE_0_3)) {
+    if (before != null && !next.isClassic()) {
       next.owned().stream().filter(partition -> before.owned().contains(partition))
           .forEach(partition -> epochs.put(partition, before.assignmentEpoch(partition)));
     }

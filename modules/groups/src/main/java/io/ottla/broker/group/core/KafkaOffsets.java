@@ -6,7 +6,6 @@ import io.ottla.broker.group.core.ClassicMessages.Sender;
 import io.ottla.broker.group.core.GroupEntry.OfOffset;
 import io.ottla.common.error.ErrorCode;
 import io.ottla.common.id.TopicIdPartition;
-import io.ottla.common.metadata.MetadataLevel;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.HashMap;
@@ -61,14 +60,7 @@ public final class KafkaOffsets {
       Map<TopicPartition, ErrorCode> errors = new HashMap<>();
       Collection<OfOffset> valid = valid(group, offsets, errors, now);
       Member member = sender.generation() >= 0 || group.isActive() ? requireCurrent(group, sender, valid, now) : null;
-      List<OfOffset> commits = new ArrayList<>();
-      for (OfOffset commit : withoutStale(group, member, valid, errors, now)) {
-        if (context.storable(Objects.requireNonNull(commit.offset())) != null) {
-          commits.add(commit);
-        } else if (hasOffset(group, commit.partition())) {
-          commits.add(new OfOffset(group.id(), commit.partition(), null));
-        }
-      }
+      List<OfOffset> commits = withoutStale(group, member, valid, errors, now);
       if (member != null) {
         member.admitCommit(connection, commits.stream().anyMatch(commit -> rewinds(group, commit)));
       }
@@ -228,9 +220,7 @@ public final class KafkaOffsets {
   public CoordinatorResult<Fetched> fetchStable(String groupId, @Nullable Collection<TopicPartition> wanted, Now now) {
     return context.execute(() -> {
       SortedMap<TopicPartition, CommittedOffset> found = offsets(groupId, wanted, now);
-      if (context.hasLevel(MetadataLevel.KAFKA_PROTOCOL)) { // a lower level has no transactions
-        transactions.confirmLeadership(CONFIRMATION_GROUP, 0);
-      }
+      transactions.confirmLeadership(CONFIRMATION_GROUP, 0);
       SortedSet<TopicPartition> unstable = new TreeSet<>(context.named(
           members.groupOrEmpty(groupId).pending().all().stream().map(GroupEntry.OfPending::partition).toList()));
       if (wanted != null && !unstable.isEmpty()) {

@@ -13,7 +13,7 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 
 /**
- * The fields that {@link GroupRecordFormat} stores for Kafka clients. They require metadata level 3.
+ * The fields that {@link GroupRecordFormat} stores for Kafka clients.
  *
  * <pre>
  *  group    is classic, epoch, phase (0 preparing, 1 completing, 2 stable), is assigned, protocol type, protocol name,
@@ -21,7 +21,7 @@ import java.util.TreeSet;
  *  member   client id, host, optional instance id, optional rack, rebalance timeout, previous epoch, regex, assignor,
  *           partitions being revoked, optional classic
  *  classic  session timeout, list of: assignor name and metadata, assignment, must rejoin
- *  epochs   list of: assignment epoch, partitions (from metadata level 4)
+ *  epochs   list of: assignment epoch, partitions
  * </pre>
  */
 final class KafkaRecordFormat {

@@ -29,10 +29,8 @@ final class OffsetExpiration {
   /**
    * Returns a bounded batch of tombstones for expired entries, and of offsets that have become abandoned. Scans all
    * offsets when the topics have changed, and otherwise once a minute, or ten times in a shorter retention time.
-   *
-   * @param mayAbandon whether the metadata level allows abandoned offsets to be stored
    */
-  List<GroupEntry> due(Iterable<Group> groups, Topics topics, long retentionMs, boolean mayAbandon, Now now) {
+  List<GroupEntry> due(Iterable<Group> groups, Topics topics, long retentionMs, Now now) {
     this.retentionMs = retentionMs;
     List<GroupEntry> due = new ArrayList<>();
     if (topics.isRecovering() || (topics.equals(lastTopics) && now.monotonicMs() < nextMs)) {
@@ -45,9 +43,8 @@ final class OffsetExpiration {
       if (due.size() >= MAX_ENTRIES) {
         return due;
       }
-      Predicate<UUID> consumed = mayAbandon && !group.members().isEmpty()
-          ? AbandonedOffsets.consumedBy(group.members().values().stream().map(Member::state).toList(), topics)
-          : null;
+      Predicate<UUID> consumed = group.members().isEmpty() ? null
+          : AbandonedOffsets.consumedBy(group.members().values().stream().map(Member::state).toList(), topics);
       int left = group.offsets().size();
       for (Map.Entry<TopicIdPartition, CommittedOffset> offset : group.offsets().entrySet()) {
         if (topics.topic(offset.getKey().topicId()).isEmpty()

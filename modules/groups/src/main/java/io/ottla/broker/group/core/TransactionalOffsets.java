@@ -159,7 +159,7 @@ public final class TransactionalOffsets {
 
   private OfOffset asCommit(OfPending entry, Now now) {
     CommittedOffset staged = entry.value().offset();
-    return new OfOffset(entry.group(), entry.partition(), context.storable(
-        new CommittedOffset(staged.position(), staged.metadata(), now.epochMs(), false, staged.metadataIndex())));
+    return new OfOffset(entry.group(), entry.partition(),
+        new CommittedOffset(staged.position(), staged.metadata(), now.epochMs(), false, staged.metadataIndex()));
   }
 }

@@ -4,11 +4,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.ottla.broker.coordinator.core.CoordinatorResult;
 import io.ottla.common.error.ErrorCode;
-import io.ottla.common.metadata.MetadataLevel;
 import java.util.List;
 import java.util.Set;
 import java.util.stream.IntStream;
-import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
@@ -80,20 +78,5 @@ class AssignmentEpochsTest extends KafkaFixture {
 
     assertThat(refused(commit(transactional, first, 0))).isEqualTo(ErrorCode.STALE_MEMBER_EPOCH);
     assertThat(refused(commit(transactional, second, 0))).isEqualTo(ErrorCode.STALE_MEMBER_EPOCH);
-  }
-
-  @Test
-  void assignmentEpochsAreNotStoredBelowLevel4() {
-    level = MetadataLevel.KAFKA_PROTOCOL;
-    failOver();
-    int first = accepted(joinByHeartbeat("a", null)).epoch();
-    int second = grow(first, 5);
-    assertThat(log.records).allSatisfy(record -> assertThat(record.value()).isNotEmpty()
-        .satisfies(value -> assertThat(value[0]).as("version").isLessThan((byte) 3)));
-    assertThat(refused(commit(false, first, 0))).isEqualTo(ErrorCode.STALE_MEMBER_EPOCH);
-
-    coordinator.updateLevel(MetadataLevel.RELEASE_0_3);
-    grow(second, 6);
-    accepted(commit(false, second, 0));
   }
 }

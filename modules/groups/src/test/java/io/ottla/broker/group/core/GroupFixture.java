@@ -10,7 +10,6 @@ import io.ottla.broker.group.core.Assignment.Part;
 import io.ottla.broker.group.core.MemberPolls.Delivery;
 import io.ottla.common.error.ErrorCode;
 import io.ottla.common.id.TopicIdPartition;
-import io.ottla.common.metadata.MetadataLevel;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -33,7 +32,6 @@ class GroupFixture {
   final FakeGroupLog log = new FakeGroupLog();
   FakeTopics topics = FakeTopics.NONE.with("orders", 1, 4);
   long metadataIndex = 10;
-  int level = MetadataLevel.RELEASE_0_3;
   long nowMs = 1_000;
   private long polls;
   GroupMemory memory = GroupMemory.unlimited();
@@ -52,9 +50,7 @@ class GroupFixture {
   private GroupCoordinator start() {
     account.close();
     account = memory.open();
-    GroupCoordinator started = new GroupCoordinator(log.records.size(), log, SETTINGS, account);
-    started.updateLevel(level);
-    return started;
+    return new GroupCoordinator(log.records.size(), log, SETTINGS, account);
   }
 
   /** Moves the coordinator to another broker. */

@@ -134,16 +134,6 @@ class MixedGroupsTest extends KafkaFixture {
   }
 
   @Test
-  void aGroupWithoutKafkaMembersWritesOnlyRecordsThatOlderBrokersRead() {
-    accepted(commitAs("", -1, 3));
-    join("web", "orders");
-    accepted(coordinator.members().delete(GROUP, "web", now()));
-    accepted(coordinator.deleteGroup(GROUP));
-
-    assertThat(log.records).allMatch(one -> one.key()[0] <= 3 && (one.value() == null || one.value()[0] == 1));
-  }
-
-  @Test
   void aJoinThatExceedsAMemoryLimitNeitherConvertsTheGroupNorReplacesAMember() {
     memory = new GroupMemory(100_000);
     failOver();

@@ -2,7 +2,6 @@ package io.ottla.broker.group.core;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.ottla.common.metadata.MetadataLevel;
 import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -36,14 +35,5 @@ class NegativeOffsetsTest extends KafkaFixture {
     assertThat(accepted(coordinator.offsets().positions(GROUP, now()))).isEmpty();
     assertThat(join("a", "orders").parts()).hasSize(4).allMatch(part -> part.position() == null);
     assertThat(position(poll("a"), id(1, 0))).isEqualTo(at(0));
-  }
-
-  @ParameterizedTest
-  @ValueSource(booleans = {false, true})
-  void itDeletesTheOffsetBelowLevel4(boolean transactional) {
-    level = MetadataLevel.KAFKA_PROTOCOL;
-    failOver();
-
-    assertThat(resetToEarliest(transactional)).isEmpty();
   }
 }

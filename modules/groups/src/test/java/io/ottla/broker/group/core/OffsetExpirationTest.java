@@ -4,7 +4,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.ottla.broker.coordinator.core.Opaque;
 import io.ottla.broker.coordinator.core.StateRecord;
-import io.ottla.common.metadata.MetadataLevel;
 import java.util.HashSet;
 import java.util.Map;
 import java.util.Set;
@@ -119,16 +118,6 @@ class OffsetExpirationTest extends KafkaFixture {
     done(sync("b", generation, Map.of()));
     run(1.2, () -> accepted(heartbeat("b", generation)));
     assertThat(committed()).containsOnlyKeys(orders(0));
-  }
-
-  @Test
-  void nothingIsAbandonedBelowLevel4() {
-    level = MetadataLevel.KAFKA_PROTOCOL;
-    failOver();
-    Runnable member = heartbeatMember();
-    int records = log.records.size();
-    run(1.2, member);
-    assertThat(log.records).hasSize(records);
   }
 
   @Test

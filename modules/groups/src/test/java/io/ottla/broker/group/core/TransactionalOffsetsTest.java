@@ -7,7 +7,6 @@ import io.ottla.broker.coordinator.core.StateRecord;
 import io.ottla.broker.group.core.MemberPolls.Delivery;
 import io.ottla.common.error.ErrorCode;
 import io.ottla.common.id.TopicIdPartition;
-import io.ottla.common.metadata.MetadataLevel;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -88,7 +87,6 @@ class TransactionalOffsetsTest extends KafkaFixture {
 
   @Test
   void onlyAStableFetchProvesTheLeadershipWithARecordThatChangesNothing() {
-    coordinator.updateLevel(MetadataLevel.KAFKA_PROTOCOL);
     Object groups = accepted(coordinator.groups(now()));
 
     assertThat(coordinator.kafkaOffsets().fetch(GROUP, null, now()).appended()).isFalse();

@@ -8,7 +8,6 @@ import io.ottla.broker.coordinator.core.Producer;
 import io.ottla.broker.log.TransactionalLogs;
 import io.ottla.broker.transaction.HangingTransactionResolver.Stats;
 import io.ottla.broker.transaction.TransactionCall;
-import io.ottla.common.metadata.MetadataLevel;
 import java.util.Arrays;
 import java.util.List;
 import org.junit.jupiter.api.BeforeEach;
@@ -177,15 +176,6 @@ class HangingTransactionTest {
     state.replicas().forEach(replica -> replica.stalledUntilMs = 0);
     settle();
     assertThat(resolver.resolve()).isEqualTo(new Stats(0, 1));
-  }
-
-  @Test
-  void nothingIsEndedWhileTheClusterCanHaveOlderBrokers() {
-    losing(state, () -> write(0));
-    resolver.level = MetadataLevel.KAFKA_PROTOCOL;
-
-    assertThat(resolver.resolve()).isEqualTo(NOTHING);
-    assertBlocked();
   }
 
   @Test

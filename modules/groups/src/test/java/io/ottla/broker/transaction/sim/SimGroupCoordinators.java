@@ -61,7 +61,7 @@ final class SimGroupCoordinators {
 
   private static MetadataDelta metadata() {
     MetadataLog log = MetadataLog.withBrokers(1);
-    log.add(new MetadataRecord.FeatureLevel(MetadataLevel.FEATURE, MetadataLevel.RELEASE_0_3));
+    log.add(new MetadataRecord.FeatureLevel(MetadataLevel.FEATURE, MetadataLevel.RELEASE_0_4));
     log.create(INPUT, INPUTS, 1);
     return MetadataDelta.between(MetadataImage.EMPTY, log.image());
   }

@@ -33,7 +33,6 @@ final class SimHangingResolver implements TransactionGateway {
 
   /** The rounds in which the coordinators have confirmed that a candidate belongs to no open transaction. */
   long suspected;
-  int level = MetadataLevel.RELEASE_0_3;
   /** Runs after the coordinators' last response of a round that has such a candidate. */
   Runnable beforeMarkers = () -> {};
 
@@ -63,9 +62,6 @@ final class SimHangingResolver implements TransactionGateway {
 
   /** Runs one round, and returns the totals of all rounds. */
   Stats resolve() {
-    if (image.level() != level) {
-      image = currentImage();
-    }
     resolver.resolve();
     return resolver.stats();
   }
@@ -78,8 +74,9 @@ final class SimHangingResolver implements TransactionGateway {
   private MetadataImage currentImage() {
     MetadataLog log = MetadataLog.withBrokers(3);
     InternalTopic state = InternalTopic.TRANSACTIONS;
-    log.add(new MetadataRecord.FeatureLevel(MetadataLevel.FEATURE, level), new MetadataRecord.ConfigRecord(
-        ConfigResource.CLUSTER, state.idSetting(), log.create(state.usualName(), 1, 1).toString()));
+    log.add(new MetadataRecord.FeatureLevel(MetadataLevel.FEATURE, MetadataLevel.RELEASE_0_4),
+        new MetadataRecord.ConfigRecord(ConfigResource.CLUSTER, state.idSetting(),
+            log.create(state.usualName(), 1, 1).toString()));
     UUID data = DataLeaders.idOf(0).topicId();
     List<MetadataRecord> records = new ArrayList<>(List.of(new MetadataRecord.TopicRecord(data, "data")));
     cluster.leaders.partitions().forEach(

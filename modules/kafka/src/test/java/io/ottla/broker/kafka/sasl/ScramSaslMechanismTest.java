@@ -63,7 +63,8 @@ class ScramSaslMechanismTest {
 
   @BeforeEach
   void createUserAndKey() {
-    apply(new MetadataRecord.FeatureLevel(MetadataLevel.FEATURE, 3), new MetadataRecord.ScramSeed("seed"),
+    apply(new MetadataRecord.FeatureLevel(MetadataLevel.FEATURE, MetadataLevel.RELEASE_0_4),
+        new MetadataRecord.ScramSeed("seed"),
         new UserRecord(new User(USER, User.NO_PASSWORD, true)),
         new MetadataRecord.ApiKeyRecord(new ApiKey("k1", USER, "h", "", 0, 1_000_000)),
         credential(null, SCRAM_SHA_256, PASSWORD), credential("k1", SCRAM_SHA_256, "secret"));

@@ -79,14 +79,8 @@ final class FindCoordinatorHandler {
     try {
       return found(call, "transactional id", id, transactions.coordinator(id));
     } catch (OttlaException e) {
-      Errors error = switch (e.code()) {
-        case NOT_AUTHORIZED -> Errors.TRANSACTIONAL_ID_AUTHORIZATION_FAILED;
-        // librdkafka sends version 2 at most, and retries every error but an authorization failure. Newer Java clients
-        // would show that error without its message.
-        case UNSUPPORTED_LEVEL ->
-            call.version() <= 2 ? Errors.TRANSACTIONAL_ID_AUTHORIZATION_FAILED : Errors.UNSUPPORTED_VERSION;
-        default -> Errors.COORDINATOR_NOT_AVAILABLE;
-      };
+      Errors error = e.code() == ErrorCode.NOT_AUTHORIZED ? Errors.TRANSACTIONAL_ID_AUTHORIZATION_FAILED
+          : Errors.COORDINATOR_NOT_AVAILABLE;
       return failure(id, error, GroupAdminHandlers.message(e));
     }
   }

@@ -55,7 +55,7 @@ public final class GroupApis implements KafkaApi.Family {
 
   @Override
   public List<KafkaApi.Feature> features() {
-    return !groupFacade.hasShareGroups() ? List.of() : List.of(new KafkaApi.Feature("share.version", (short) 1,
+    return List.of(new KafkaApi.Feature("share.version", (short) 1,
         Map.of(ApiKeys.SHARE_GROUP_HEARTBEAT, 1, ApiKeys.SHARE_FETCH, 1, ApiKeys.SHARE_ACKNOWLEDGE, 1)));
   }
 

@@ -15,7 +15,7 @@ import org.jspecify.annotations.Nullable;
  * responses have no message field, so this class logs the failures that an operator must resolve. Thread-safe.
  */
 final class GroupErrors {
-  private static final Set<ErrorCode> LOGGED = EnumSet.of(ErrorCode.UNSUPPORTED_LEVEL, ErrorCode.BUSY,
+  private static final Set<ErrorCode> LOGGED = EnumSet.of(ErrorCode.BUSY,
       ErrorCode.RECORD_TOO_LARGE, ErrorCode.GROUP_MAX_SIZE_REACHED, ErrorCode.INCONSISTENT_GROUP_PROTOCOL,
       ErrorCode.INVALID_SESSION_TIMEOUT, ErrorCode.INVALID_GROUP_ID, ErrorCode.INVALID_REQUEST,
       ErrorCode.ILLEGAL_GROUP_STATE);

@@ -35,7 +35,7 @@ final class ShareGroupHandlers {
   static final String TYPE = "share";
   /** The failures of a change to a queue that a retry would not resolve. */
   static final Set<ErrorCode> PERMANENT = Set.of(ErrorCode.QUEUE_NAME_IN_USE, ErrorCode.NOT_AUTHORIZED,
-      ErrorCode.UNSUPPORTED_LEVEL, ErrorCode.INCOMPLETE_REQUEST, ErrorCode.INVALID_REQUEST, ErrorCode.INVALID_CONFIG);
+      ErrorCode.INCOMPLETE_REQUEST, ErrorCode.INVALID_REQUEST, ErrorCode.INVALID_CONFIG);
   /** A heartbeat starts no creation of a queue after this time. */
   private static final long CREATION_MS = 2_000;
   private static final long ENTRY_BYTES = 500;
@@ -159,9 +159,6 @@ final class ShareGroupHandlers {
 
   /** Returns the share groups that this broker coordinates; see {@link AuthorizedShareGroups#list}. */
   List<ListedGroup> list(KafkaCall call, boolean allQueues) {
-    if (!groupFacade.hasShareGroups()) {
-      return List.of();
-    }
     List<ShareMessages.Listed> found = groupFacade.forShareClient(call.context()).list(allQueues);
     call.memory().addUpToAll(ENTRY_BYTES * found.size());
     return found.stream().map(one -> new ListedGroup().setGroupId(one.group()).setProtocolType(TYPE).setGroupType(TYPE)
@@ -170,7 +167,7 @@ final class ShareGroupHandlers {
 
   /** Deletes a share group with all its queues. Returns false if the id does not belong to a share group. */
   boolean delete(KafkaCall call, String id) {
-    return groupFacade.hasShareGroups() && groupFacade.forShareClient(call.context()).delete(id,
+    return groupFacade.forShareClient(call.context()).delete(id,
         () -> queues.forClient(call.context()).shareQueues().deleteAll(id));
   }
 }

@@ -2,9 +2,7 @@ package io.ottla.broker.kafka.api.transaction;
 
 import io.ottla.broker.kafka.api.KafkaApi;
 import io.ottla.broker.records.RecordFacade;
-import io.ottla.broker.runtime.BrokerView;
 import io.ottla.broker.transaction.TransactionFacade;
-import io.ottla.common.metadata.MetadataLevel;
 import io.ottla.common.time.MonotonicClock;
 import java.util.List;
 import java.util.Map;
@@ -22,14 +20,12 @@ import org.apache.kafka.common.requests.WriteTxnMarkersRequest;
 public final class TransactionApis implements KafkaApi.Family {
   private final ProducerHandlers producers;
   private final TransactionAdminHandlers admin;
-  private final BrokerView view;
 
   /** @param wallClock milliseconds since the epoch */
-  public TransactionApis(RecordFacade recordFacade, TransactionFacade transactionFacade, BrokerView view,
-      MonotonicClock clock, LongSupplier wallClock) {
+  public TransactionApis(RecordFacade recordFacade, TransactionFacade transactionFacade, MonotonicClock clock,
+      LongSupplier wallClock) {
     this.producers = new ProducerHandlers(recordFacade, transactionFacade, new TransactionErrors(clock));
     this.admin = new TransactionAdminHandlers(transactionFacade, wallClock);
-    this.view = view;
   }
 
   @Override
@@ -47,8 +43,7 @@ public final class TransactionApis implements KafkaApi.Family {
   /** With transaction version 2 (KIP-890), a producer does not add its partitions and groups before it uses them. */
   @Override
   public List<KafkaApi.Feature> features() {
-    return view.image().level() < MetadataLevel.KAFKA_PROTOCOL ? List.of()
-        : List.of(new KafkaApi.Feature("transaction.version", (short) 2,
-            Map.of(ApiKeys.PRODUCE, 12, ApiKeys.END_TXN, 5, ApiKeys.TXN_OFFSET_COMMIT, 5)));
+    return List.of(new KafkaApi.Feature("transaction.version", (short) 2,
+        Map.of(ApiKeys.PRODUCE, 12, ApiKeys.END_TXN, 5, ApiKeys.TXN_OFFSET_COMMIT, 5)));
   }
 }

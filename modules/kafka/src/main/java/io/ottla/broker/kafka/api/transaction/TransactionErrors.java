@@ -15,7 +15,7 @@ final class TransactionErrors {
 
   TransactionErrors(MonotonicClock clock) {
     log = new RejectionLog("kafka_transaction_request_rejected", "transactional_id",
-        EnumSet.of(ErrorCode.UNSUPPORTED_LEVEL, ErrorCode.BUSY, ErrorCode.RECORD_TOO_LARGE, ErrorCode.INVALID_REQUEST,
+        EnumSet.of(ErrorCode.BUSY, ErrorCode.RECORD_TOO_LARGE, ErrorCode.INVALID_REQUEST,
             ErrorCode.INVALID_GROUP_ID, ErrorCode.INVALID_TRANSACTION_TIMEOUT),
         clock);
   }

@@ -35,7 +35,6 @@ import io.ottla.common.memory.MemoryBudget;
 import io.ottla.common.memory.MemoryUse;
 import io.ottla.common.metadata.ConfigResource;
 import io.ottla.common.metadata.Endpoint;
-import io.ottla.common.metadata.MetadataImage;
 import io.ottla.common.metadata.MetadataLevel;
 import io.ottla.common.metadata.MetadataRecord;
 import io.ottla.common.metadata.MetadataRecord.BrokerChange;
@@ -88,17 +87,14 @@ class FollowerFetchingTest {
   /** Has the leader's log of the topic "followed". */
   private final TestBroker leader = new TestBroker();
   private final TestClient consumer = new TestClient(broker);
-  private final MetadataImage beforeUpgrade;
   private int version = 12;
   private long requests;
 
   FollowerFetchingTest() {
-    level(MetadataLevel.KAFKA_PROTOCOL);
+    broker.metadata.add(new MetadataRecord.FeatureLevel(MetadataLevel.FEATURE, MetadataLevel.RELEASE_0_4));
     register(1, "a", "KAFKA");
     register(2, "b", "KAFKA");
     register(3, "b", "KAFKA_OTHER");
-    beforeUpgrade = broker.image();
-    level(MetadataLevel.RELEASE_0_3);
     broker.metadata.create(LED, 1, 1, 3, 2);
     broker.host(LED);
     broker.metadata.create(FOLLOWED, 1, 2, 1);
@@ -111,10 +107,6 @@ class FollowerFetchingTest {
     consumer.closed.complete(null);
     broker.close();
     leader.close();
-  }
-
-  private void level(int level) {
-    broker.metadata.add(new MetadataRecord.FeatureLevel(MetadataLevel.FEATURE, level));
   }
 
   private void register(int id, String rack, String listener) {
@@ -161,14 +153,6 @@ class FollowerFetchingTest {
 
   private static Errors error(PartitionData partition) {
     return Errors.forCode(partition.errorCode());
-  }
-
-  @Test
-  void onlyLeadersServeWhileTheClusterMayHaveOlderBrokers() {
-    for (String rack : List.of("a", "b")) {
-      assertThat(ReplicaSelector.of(beforeUpgrade, 1, rack, "KAFKA")).isEqualTo(ReplicaSelector.LEADER);
-      assertThat(ReplicaSelector.of(broker.image(), 1, rack, "KAFKA")).isNotEqualTo(ReplicaSelector.LEADER);
-    }
   }
 
   // ---- the leader
@@ -368,7 +352,6 @@ class FollowerFetchingTest {
     for (String rack : List.of("", "b")) {
       assertThat(fetch(from("elsewhere", 0, rack)).preferredReadReplica()).isEqualTo(NO_REPLICA);
     }
-    assertThat(ReplicaSelector.mayHaveRedirectedTo(beforeUpgrade, 1, "a")).isFalse();
     broker.pause();
     PartitionData outdated = fetch(from(LED, 0, "a"));
     assertThat(error(outdated)).isEqualTo(Errors.NOT_LEADER_OR_FOLLOWER);

@@ -125,7 +125,7 @@ class LargeRecordsTest {
 
   @Test
   void theSchemaAppliesToALargeBatch() {
-    broker.metadata.add(new FeatureLevel(MetadataLevel.FEATURE, MetadataLevel.KAFKA_PROTOCOL));
+    broker.metadata.add(new FeatureLevel(MetadataLevel.FEATURE, MetadataLevel.RELEASE_0_4));
     broker.metadata.add(new SchemaRecord(broker.id("t", 0).topicId(), 1, "{\"type\":\"string\"}"));
     String part = '"' + "x".repeat(500_000) + '"';
     String[] records = new String[70];

@@ -34,7 +34,7 @@ class ProduceSchemaTest {
 
   ProduceSchemaTest() {
     broker.create("t", 2);
-    broker.metadata.add(new FeatureLevel(MetadataLevel.FEATURE, MetadataLevel.KAFKA_PROTOCOL));
+    broker.metadata.add(new FeatureLevel(MetadataLevel.FEATURE, MetadataLevel.RELEASE_0_4));
   }
 
   @AfterEach

@@ -45,7 +45,7 @@ class ProduceTypedTest {
 
   ProduceTypedTest() {
     broker.create("t", 2);
-    broker.metadata.add(new FeatureLevel(MetadataLevel.FEATURE, MetadataLevel.RELEASE_0_3));
+    broker.metadata.add(new FeatureLevel(MetadataLevel.FEATURE, MetadataLevel.RELEASE_0_4));
     register("t-value", SchemaType.AVRO, ORDER);
     register("t-key", SchemaType.AVRO, STRING);
   }

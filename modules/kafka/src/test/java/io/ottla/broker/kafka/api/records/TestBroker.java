@@ -192,7 +192,7 @@ final class TestBroker implements BrokerView, BrokerStates, AutoCloseable {
         new AdminFacade(admin, this, access), groupFacade, this, access);
     Stream
         .of(new ProduceApis(recordFacade), new FetchApi(recordFacade), new LogApis(recordFacade),
-            new TransactionApis(recordFacade, transactionFacade, this, () -> 0, () -> NOW),
+            new TransactionApis(recordFacade, transactionFacade, () -> 0, () -> NOW),
             new GroupApis(groupFacade, transactionFacade, mock(QueueAdmins.class),
                 new KafkaGroupSettings(0, 6_000, 60_000, 5_000), () -> 0))
         .forEach(family -> apis.addAll(family.apis()));

@@ -15,7 +15,6 @@ import io.ottla.broker.transaction.core.TransactionState;
 import io.ottla.common.error.ErrorCode;
 import io.ottla.common.error.Outcome;
 import io.ottla.common.metadata.ConfigResource;
-import io.ottla.common.metadata.MetadataLevel;
 import io.ottla.common.metadata.MetadataRecord;
 import io.ottla.common.metadata.settings.ClusterConfigs;
 import io.ottla.common.security.Acl;
@@ -210,24 +209,20 @@ class TransactionApisTest {
   }
 
   @Test
-  void belowMetadataLevel3ALookupFailsWithAnErrorThatClientsDoNotRetry() {
-    coordinator.failure = ErrorCode.UNSUPPORTED_LEVEL;
+  void aFailedLookupIsNotRepeatedForTheOtherIdsOfTheRequest() {
+    coordinator.failure = ErrorCode.CONTROLLER_NOT_AVAILABLE;
     var request =
         new FindCoordinatorRequestData().setKeyType((byte) 1).setCoordinatorKeys(List.of("tx1", "tx2", "other"));
 
     assertThat(client.send(request, 4, FindCoordinatorResponse.class).join().data().coordinators())
-        .map(one -> Errors.forCode(one.errorCode())).containsExactly(Errors.UNSUPPORTED_VERSION,
-            Errors.UNSUPPORTED_VERSION, Errors.TRANSACTIONAL_ID_AUTHORIZATION_FAILED);
+        .map(one -> Errors.forCode(one.errorCode())).containsExactly(Errors.COORDINATOR_NOT_AVAILABLE,
+            Errors.COORDINATOR_NOT_AVAILABLE, Errors.TRANSACTIONAL_ID_AUTHORIZATION_FAILED);
     assertThat(coordinator.lookups).isOne();
-    assertThat(error(new FindCoordinatorRequestData().setKeyType((byte) 1).setKey("tx"), 2))
-        .isEqualTo(Errors.TRANSACTIONAL_ID_AUTHORIZATION_FAILED);
   }
 
   @Test
-  void transactionVersion2IsReportedOnlyAtMetadataLevel3() {
-    var apis = new TransactionApis(broker.recordFacade, broker.transactionFacade, broker, () -> 0, () -> 0);
-    assertThat(apis.features()).isEmpty();
-    broker.metadata.add(new MetadataRecord.FeatureLevel(MetadataLevel.FEATURE, MetadataLevel.KAFKA_PROTOCOL));
+  void transactionVersion2IsReported() {
+    var apis = new TransactionApis(broker.recordFacade, broker.transactionFacade, () -> 0, () -> 0);
     assertThat(apis.features()).map(KafkaApi.Feature::name).containsExactly("transaction.version");
   }
 
