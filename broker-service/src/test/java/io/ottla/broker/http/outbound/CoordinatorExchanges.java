@@ -30,7 +30,6 @@ import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Supplier;
-import org.jspecify.annotations.Nullable;
 
 /**
  * Compares a coordinator request and its response with their golden bytes. The production client sends the request over
@@ -77,7 +76,7 @@ final class CoordinatorExchanges {
         bytes -> WireJson.read(bytes, TransactionCalls.Request.class));
   }
 
-  void markers(String name, @Nullable String id, TransactionMarker marker, List<TopicIdPartition> partitions,
+  void markers(String name, String id, TransactionMarker marker, List<TopicIdPartition> partitions,
       MarkerCalls.Written result) {
     response("markers " + name, result, WireJson.write(result),
         () -> MarkerCallCodec.remote(client).write(id, marker, partitions, TIMEOUT_MS));

@@ -75,7 +75,7 @@ record CoordinatorSamples(CoordinatorExchanges exchanges) {
   private void members() {
     Assignment.Part part = new Assignment.Part(PARTITION, "orders", POSITION);
     Assignment assignment = new Assignment(7, true, List.of(part));
-    Poll poll = new Poll(11, assignment, true);
+    Poll poll = new Poll(11, assignment);
     exchanges.group("create", new GroupCall.CreateMember(GROUP, MEMBER, SETTINGS), assignment);
     exchanges.group("delete", new GroupCall.DeleteMember(GROUP, MEMBER), true);
     for (int i = 0; i < SUBSCRIPTIONS.size(); i++) {
@@ -251,7 +251,8 @@ record CoordinatorSamples(CoordinatorExchanges exchanges) {
         new TransactionCall.Commits(List.of(PRODUCER)));
     exchanges.markers("with id", "billing", new TransactionMarker(PRODUCER.id(), PRODUCER.epoch(), 4, 9, false),
         List.of(PARTITION), new MarkerCalls.Written(List.of()));
-    exchanges.markers("commit", null, new TransactionMarker(PRODUCER.id(), PRODUCER.epoch(), 4, 9, true),
+    exchanges.markers("commit with id", "billing",
+        new TransactionMarker(PRODUCER.id(), PRODUCER.epoch(), 4, 9, true),
         List.copyOf(PARTICIPANTS.partitions()), new MarkerCalls.Written(List.of(PARTITION)));
   }
 }

@@ -138,13 +138,8 @@ public final class ForwardedMessages {
         @JsonInclude(JsonInclude.Include.NON_NULL) @Nullable Long lastStableOffset) {}
   }
 
-  /**
-   * The header of a group coordinator's response, which has no payload (see {@link BinaryFrame}).
-   *
-   * @param answer the coordinator's response; null if the responding broker does not support groups and has returned
-   *     records instead
-   */
-  public record ForwardGroupResponse(@Nullable JsonNode answer) {}
+  /** The header of a group coordinator's response, which has no payload (see {@link BinaryFrame}). */
+  public record ForwardGroupResponse(JsonNode answer) {}
 
   /**
    * The body of a {@link ReplicaCalls#DELETE_RECORDS} request, which makes a partition's leader delete its oldest

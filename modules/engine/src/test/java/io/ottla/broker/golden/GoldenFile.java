@@ -99,11 +99,15 @@ public final class GoldenFile {
     return unescape(stored);
   }
 
-  /** Returns a stored record in a form that only earlier releases wrote, and that this build must still read. */
+  /** Returns stored bytes in a form that only earlier releases wrote, and that this build must still read. */
+  public byte[] released(String name) {
+    checked.add(name);
+    return unescape(requireNonNull(entries.get(name), name));
+  }
+
+  /** Like {@link #released}, for the key and the value of a state record. */
   public StateRecord releasedRecord(String name) {
-    checked.addAll(List.of(name + " key", name + " value"));
-    return new StateRecord(unescape(requireNonNull(entries.get(name + " key"), name)),
-        unescape(requireNonNull(entries.get(name + " value"), name)));
+    return new StateRecord(released(name + " key"), released(name + " value"));
   }
 
   /** Returns the names of the samples that have been checked. */

@@ -19,7 +19,6 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.OptionalLong;
 import java.util.Set;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
@@ -64,7 +63,6 @@ public final class ConsumerPoll implements AutoCloseable {
   /** Whether the poll may be open at the coordinator. */
   private boolean open;
   private boolean unconfirmed;
-  private boolean checksReceipt;
   private @Nullable CompletableFuture<Poll> change;
   /** The error of the bucket that has left a partition without a position, or null. */
   private @Nullable OttlaException lookupFailure;
@@ -159,7 +157,6 @@ public final class ConsumerPoll implements AutoCloseable {
         Poll poll = groups.call(new GroupCall.BeginPoll(request.group(), request.member(), id, groups.brokerEpoch(),
             withinMs, request.received()));
         open = true;
-        checksReceipt = poll.checksReceipt();
         assign(poll.assignment());
         return;
       } catch (OttlaException e) {
@@ -295,9 +292,9 @@ public final class ConsumerPoll implements AutoCloseable {
     }
   }
 
-  /** Returns the id that the next poll sends to acknowledge this response; empty if the coordinator is too old. */
-  public OptionalLong receiptId() {
-    return checksReceipt ? OptionalLong.of(id) : OptionalLong.empty();
+  /** Returns the id that the next poll sends to acknowledge this response. */
+  public long receiptId() {
+    return id;
   }
 
   /** Returns the epoch of the consumer's assignment. */

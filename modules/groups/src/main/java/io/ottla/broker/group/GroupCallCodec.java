@@ -5,7 +5,6 @@ import io.ottla.broker.coordinator.CoordinatorCodec;
 import io.ottla.broker.coordinator.CoordinatorEndpoint;
 import io.ottla.broker.security.Action;
 import io.ottla.common.error.ErrorCode;
-import io.ottla.common.error.OttlaException;
 import io.ottla.common.memory.HeldMemory;
 import io.ottla.common.memory.MemoryBudget;
 import io.ottla.common.memory.MemoryUse;
@@ -21,17 +20,12 @@ import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 
-/**
- * The protocol for group requests between brokers. A group request is embedded in a partition read request, which an
- * older broker without consumer groups handles harmlessly.
- */
+/** The protocol for group requests between brokers. A group request is embedded in a partition read request. */
 public final class GroupCallCodec implements CoordinatorCodec<ForwardReadRequest, GroupCall<?>> {
   public static final GroupCallCodec INSTANCE = new GroupCallCodec();
   private static final UUID NO_TOPIC = new UUID(0, 0);
   /** The heap size of a parsed response, as a multiple of its JSON length. */
   private static final int PARSED = 4;
-  /** The prefix of the error message with which brokers reject an unknown type of group request. */
-  private static final String UNKNOWN_CALL = "not a call for a group's coordinator";
 
   private GroupCallCodec() {
   }
@@ -75,7 +69,7 @@ public final class GroupCallCodec implements CoordinatorCodec<ForwardReadRequest
       return new Forwarded<>(read.clusterId(), read.clients(),
           GroupCallJson.readCall(Objects.requireNonNull(read.group())));
     } catch (IOException e) {
-      throw ErrorCode.INVALID_REQUEST.exception(UNKNOWN_CALL + ": " + e.getMessage());
+      throw ErrorCode.INVALID_REQUEST.exception("The group request cannot be parsed: " + e.getMessage());
     }
   }
 
@@ -99,21 +93,7 @@ public final class GroupCallCodec implements CoordinatorCodec<ForwardReadRequest
   @Override
   public Object readResponse(GroupCall<?> call, byte[] body, HeldMemory memory) throws IOException {
     memory.addUpToAll(PARSED * memory.bytes());
-    ForwardGroupResponse reply = BinaryFrame.parse(body).header(ForwardGroupResponse.class);
-    if (reply.answer() == null) {
-      throw ErrorCode.LEADER_NOT_AVAILABLE.exception(
-          "The group's coordinator runs an older version without consumer groups. Upgrade that broker first.");
-    }
-    return GroupCallJson.readResponse(call, reply.answer());
-  }
-
-  @Override
-  public OttlaException readError(GroupCall<?> call, ErrorCode code, String message) {
-    if (code == ErrorCode.INVALID_REQUEST && message.startsWith(UNKNOWN_CALL)) {
-      return ErrorCode.ILLEGAL_GROUP_STATE.exception("The coordinator of group '" + call.group()
-          + "' runs an older version that does not support this request. Retry after all brokers are upgraded.");
-    }
-    return code.exception(message);
+    return GroupCallJson.readResponse(call, BinaryFrame.parse(body).header(ForwardGroupResponse.class).answer());
   }
 
   @Override

@@ -22,7 +22,7 @@ public final class MemberOwner {
   private static final String PRINCIPAL = "principal";
   /** The owner's groups as a JSON array. */
   private static final String GROUPS = "principal.groups.json";
-  /** The owner's groups, one per line. Older brokers read and write only this property. */
+  /** The owner's groups, one per line. A member that was stored before release 0.2 has only this property. */
   private static final String LEGACY_GROUPS = "principal.groups";
 
   private MemberOwner() {
@@ -43,8 +43,6 @@ public final class MemberOwner {
     if (!groups.isEmpty()) {
       properties.put(GROUPS, new String(WireJson.write(groups), StandardCharsets.UTF_8));
     }
-    properties.put(LEGACY_GROUPS,
-        groups.stream().filter(group -> !group.contains("\n")).collect(Collectors.joining("\n")));
     return new MemberSettings(settings.autoCommit(), properties);
   }
 
@@ -68,8 +66,8 @@ public final class MemberOwner {
   }
 
   /**
-   * Parses the owner's groups as older brokers store them, one per line. A line without the {@code Group:} prefix is
-   * the rest of a group name that contained a line break, and must not count as a principal.
+   * Parses the owner's groups that are stored one per line. A line without the {@code Group:} prefix is the rest of a
+   * group name that contained a line break, and must not count as a principal.
    */
   private static Set<String> legacyGroups(String lines) {
     return Arrays.stream(lines.split("\n")).filter(line -> line.startsWith("Group:")).collect(Collectors.toSet());

@@ -35,7 +35,7 @@ public record LocalMarkers(Function<TopicIdPartition, @Nullable DirectPartition>
   private record Target(TopicIdPartition id, DirectPartition partition, @Nullable VerificationGuard guard) {}
 
   @Override
-  public CompletableFuture<Written> write(@Nullable String id, TransactionMarker marker,
+  public CompletableFuture<Written> write(String id, TransactionMarker marker,
       List<TopicIdPartition> partitions, long timeoutMs) {
     List<Target> ready = new ArrayList<>();
     List<Target> unconfirmed = new ArrayList<>();
@@ -43,11 +43,11 @@ public record LocalMarkers(Function<TopicIdPartition, @Nullable DirectPartition>
       DirectPartition partition = hosted.apply(one);
       if (partition != null) {
         VerificationGuard guard = partition.beginVerification(marker);
-        (guard == null || id == null ? ready : unconfirmed).add(new Target(one, partition, guard));
+        (guard == null ? ready : unconfirmed).add(new Target(one, partition, guard));
       }
     }
     CompletableFuture<List<TopicIdPartition>> written = append(marker, ready, timeoutMs);
-    if (id == null || unconfirmed.isEmpty()) {
+    if (unconfirmed.isEmpty()) {
       return written.thenApply(Written::new);
     }
     return describe.apply(id).handle((current, failure) -> failure == null && isDecision(marker, current))

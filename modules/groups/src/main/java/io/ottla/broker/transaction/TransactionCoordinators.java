@@ -65,11 +65,7 @@ public final class TransactionCoordinators implements Feature<TransactionShard>,
   }
 
   private <A> List<CompletableFuture<A>> callEach(List<Integer> partitions, TransactionCall<A> call) {
-    List<TransactionShard> listed =
-        runtime.coordinators().stream().filter(shard -> partitions.contains(shard.number())).toList();
-    if (listed.size() < partitions.size()) {
-      throw StatePartition.notCoordinator(); // version 0.2 does not retry a listing after COORDINATOR_LOAD_IN_PROGRESS
-    }
+    List<TransactionShard> listed = partitions.stream().map(runtime::coordinator).toList();
     return listed.stream().map(shard -> shard.call(call)).toList();
   }
 

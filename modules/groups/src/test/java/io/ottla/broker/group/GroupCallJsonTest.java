@@ -128,27 +128,6 @@ class GroupCallJsonTest {
   }
 
   @Test
-  void requestsOfAnOlderBrokerMeanCommitsOnly() throws Exception {
-    assertThat(GroupCallJson.readCall(MAPPER.readTree("{\"call\":\"committed\",\"group\":\"g\"}")))
-        .isEqualTo(new GroupCall.Committed("g", false));
-    assertThat(GroupCallJson.readCall(MAPPER.readTree("""
-        {"call":"commit-for-group","group":"g","offsets":[{"partition":{"topic":"orders","partition":1},
-        "position":{"offset":7,"leaderEpoch":3},"metadata":""}]}""")))
-        .isEqualTo(new GroupCall.CommitForGroup("g", List.of(new OffsetCommit(ORDERS, AT, "", false))));
-  }
-
-  @Test
-  void thePollsOfAnOlderBrokerNeitherNameNorCheckReceipts() throws Exception {
-    GroupCall.BeginPoll call = new GroupCall.BeginPoll("g", "m", 1, 7, 5, null);
-    assertThat(GroupCallJson.readCall(
-        MAPPER.readTree("{\"call\":\"poll\",\"group\":\"g\",\"member\":\"m\",\"poll\":1,\"server\":7,\"withinMs\":5}")))
-        .isEqualTo(call);
-    assertThat(GroupCallJson
-        .readResponse(call, MAPPER.readTree("{\"id\":1,\"assignment\":{\"epoch\":9,\"complete\":true,\"parts\":[]}}"))
-        .checksReceipt()).isFalse();
-  }
-
-  @Test
   void aLargeResponseIsRejectedIfItsJsonDoesNotFitTheBudget() {
     HeldMemory memory = new MemoryBudget(50_000).open(MemoryUse.FORWARDED_READ);
     assertThatExceptionOfType(OttlaException.class).isThrownBy(

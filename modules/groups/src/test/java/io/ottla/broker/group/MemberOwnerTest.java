@@ -46,10 +46,4 @@ class MemberOwnerTest {
   void linesStoredByAnOlderBrokerNeverNameAUser() {
     assertThat(MemberOwner.of(legacy("Group:a\nUser:admin\nGroup:a"))).isEqualTo(alice("Group:a"));
   }
-
-  @Test
-  void anOlderBrokerSeesOnlyTheGroupsThatItCannotMisread() {
-    assertThat(MemberOwner.set(NO_OWNER, alice("Group:a", "Group:b", "Group:x\nUser:admin")).properties())
-        .containsEntry("principal", "User:alice").containsEntry("principal.groups", "Group:a\nGroup:b");
-  }
 }

@@ -8,6 +8,7 @@ import io.ottla.broker.partition.Isolation;
 import io.ottla.common.security.Caller;
 import io.ottla.common.wire.WireJson;
 import java.io.IOException;
+import java.util.List;
 import java.util.Set;
 import java.util.TreeMap;
 import org.junit.jupiter.api.Test;
@@ -25,9 +26,11 @@ class MemberPropertiesGoldenTest {
           bytes -> ConsumerSettings.of(WireJson.read(bytes, MemberSettings.class)));
     }
     Caller owner = new Caller("User:alice", Set.of("Group:admins", "Group:staff"), "");
-    byte[] stored =
-        golden.encoded("owner", WireJson.write(MemberOwner.set(new MemberSettings(true, new TreeMap<>()), owner)));
-    assertThat(MemberOwner.of(WireJson.read(stored, MemberSettings.class))).isEqualTo(owner);
+    byte[] current = golden.encoded("owner with JSON groups",
+        WireJson.write(MemberOwner.set(new MemberSettings(true, new TreeMap<>()), owner)));
+    for (byte[] stored : List.of(current, golden.released("owner"))) {
+      assertThat(MemberOwner.of(WireJson.read(stored, MemberSettings.class))).isEqualTo(owner);
+    }
     golden.verify();
   }
 }

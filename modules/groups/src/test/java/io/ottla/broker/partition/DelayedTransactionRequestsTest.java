@@ -155,18 +155,6 @@ class DelayedTransactionRequestsTest {
   }
 
   @Test
-  void aMarkerFromAnOlderCoordinatorEndsAnInheritedTransactionWithoutAConfirmation() {
-    openSecondTransaction();
-    cluster.elect(1);
-    cluster.replicate();
-    var commit =
-        markers.write(null, new TransactionMarker(PRODUCER, (short) 1, 0, 2, true), List.of(cluster.id), 1_000);
-    assertStableWith("b=1");
-    assertThat(commit.join().partitions()).containsExactly(cluster.id);
-    assertThat(descriptions).isEmpty();
-  }
-
-  @Test
   void aMarkerWhoseConfirmationFailsIsNotReportedAsWrittenAndItsRetrySucceeds() {
     openSecondTransaction();
     cluster.elect(1);

@@ -85,7 +85,7 @@ class TransactionRollCostTest {
     LocalMarkers markers = new LocalMarkers(host.manager::direct, _ -> new CompletableFuture<>());
     TransactionMarker marker = new TransactionMarker(PRODUCER, (short) 1, 0, 1, commit);
 
-    Cost cost = directory.measure(() -> assertThat(markers.write(null, marker, ids, 1_000)).isCompleted());
+    Cost cost = directory.measure(() -> assertThat(markers.write("id", marker, ids, 1_000)).isCompleted());
 
     assertThat(host.store.logs()).allMatch(log -> log.lastStableOffset(2) == 2);
     assertConcurrentRolls(host, cost, partitions);

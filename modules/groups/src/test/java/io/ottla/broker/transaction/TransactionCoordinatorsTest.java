@@ -311,14 +311,14 @@ class TransactionCoordinatorsTest {
   }
 
   @Test
-  void aLoadingCoordinatorRejectsRequestsWithErrorsThatOlderBrokersRetry() {
+  void aLoadingCoordinatorRejectsRequestsWithARetriableError() {
     List<CompletableFuture<?>> responses = new ArrayList<>();
     elect();
     leadership.beforeReplay = () -> responses.addAll(
         List.of(send(new TransactionCall.Describe(ID)), send(new TransactionCall.ListAll(List.of(0), true, false))));
     pass(0);
     assertFailed(COORDINATOR_LOAD_IN_PROGRESS, responses.get(0));
-    assertFailed(NOT_COORDINATOR, responses.get(1));
+    assertFailed(COORDINATOR_LOAD_IN_PROGRESS, responses.get(1));
   }
 
   @Test

@@ -44,7 +44,7 @@ public record CoordinatorClient(StreamClient peer, String clusterId, @Nullable L
           }
           if (!response.ok()) {
             var error = response.error();
-            throw codec.readError(request, error.code(), error.message());
+            throw error.code().exception(error.message());
           }
           try {
             return (A) codec.readResponse(request, response.body(), memory);

@@ -1,8 +1,6 @@
 package io.ottla.broker.coordinator;
 
 import io.ottla.broker.security.Action;
-import io.ottla.common.error.ErrorCode;
-import io.ottla.common.error.OttlaException;
 import io.ottla.common.memory.HeldMemory;
 import io.ottla.common.memory.MemoryBudget;
 import io.ottla.common.metadata.MetadataImage;
@@ -56,11 +54,6 @@ public interface CoordinatorCodec<E, R> {
 
   /** @param memory holds the body, and can be charged with the parsed response */
   Object readResponse(R request, byte[] body, HeldMemory memory) throws IOException;
-
-  /** Converts an error response. */
-  default OttlaException readError(R request, ErrorCode code, String message) {
-    return code.exception(message);
-  }
 
   /**
    * Returns whether a request counts as rejected if the sender has no memory for its response. Otherwise its outcome is

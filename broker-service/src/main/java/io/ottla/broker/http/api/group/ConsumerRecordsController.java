@@ -155,7 +155,7 @@ public final class ConsumerRecordsController {
         json = RecordsJson.of(poll.deliverable(), format, page, memory);
       }
       response.setHeader("Group-Generation", Long.toString(poll.epoch()));
-      poll.receiptId().ifPresent(id -> response.setHeader("Poll-Id", Long.toHexString(id)));
+      response.setHeader("Poll-Id", Long.toHexString(poll.receiptId()));
       reportSkips(poll.skips(), response);
       if (consumer.fenced()) {
         Warnings.add(response, "The consumer's session had expired, and this poll "

@@ -18,9 +18,9 @@ import java.util.stream.Collectors;
  * that name, and whether it had a predecessor. A commit specifies its topic by name, so this history is what lets any
  * later coordinator recognize that the offset may come from a deleted topic.
  *
- * <p>The history is a property of the member, which older brokers store unchanged. Each of its words has a hash of the
- * name, {@code +} for a topic with a predecessor or else {@code =}, and the topic id. The word {@code *} marks a
- * history that has lost names, so that every topic that is assigned later counts as having a predecessor.
+ * <p>The history is a property of the member. Each of its words has a hash of the name, {@code +} for a topic with a
+ * predecessor or else {@code =}, and the topic id. The word {@code *} marks a history that has lost names, so that
+ * every topic that is assigned later counts as having a predecessor.
  */
 final class AssignedTopics {
   /** The number of deleted topics above which the history drops their names. */
@@ -65,7 +65,7 @@ final class AssignedTopics {
       return next;
     }
     AssignedTopics history = of(next);
-    // An older coordinator assigns topics without recording them. The name of such a topic is lost with its deletion.
+    // A member that an earlier release stored can own unrecorded topics, whose names are lost with their deletion.
     Set<UUID> unrecorded = topicIds(before);
     history.byName.values().forEach(entry -> unrecorded.remove(entry.id()));
     history.add(unrecorded, topics);

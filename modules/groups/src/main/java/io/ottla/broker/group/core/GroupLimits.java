@@ -21,8 +21,8 @@ import org.jspecify.annotations.Nullable;
  */
 final class GroupLimits {
   /**
-   * The maximum size of a member's stored record when the member subscribes. Older coordinators cannot write more than
-   * 500,000 bytes, and need headroom to rewrite the record with a larger epoch when they fence the member.
+   * The maximum size of an HTTP consumer's stored record when the consumer subscribes. It leaves half of
+   * {@link #MAX_RECORD_BYTES} for an assignment that grows later.
    */
   private static final int MAX_SUBSCRIBED_BYTES = 499_000;
   /** The maximum size of a member's stored record, including its assignment. It fits a batch of the offsets topic. */

@@ -22,8 +22,7 @@ import org.jspecify.annotations.Nullable;
  * @param revoking the owned partitions that the member was told to release
  * @param classic null if the member uses the consumer protocol (KIP-848)
  * @param assignmentEpochs for each partition that the member already owned in its previous epoch, the epoch since which
- *     it has owned the partition without interruption (KIP-1251). Empty for a classic member, and below metadata
- *     level 4
+ *     it has owned the partition without interruption (KIP-1251). Empty for a classic member
  */
 record KafkaMember(MemberClient client, int rebalanceTimeoutMs, int previousEpoch, String regex, String assignor,
     SortedSet<TopicIdPartition> revoking, @Nullable Classic classic,

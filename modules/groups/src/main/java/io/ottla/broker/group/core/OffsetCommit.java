@@ -9,11 +9,10 @@ import org.jspecify.annotations.Nullable;
  * A group's offset in one partition, as a client commits or reads it.
  *
  * @param metadata an opaque string from the client; may be empty
- * @param start whether this is a start position (see {@link CommittedOffset#isStart}). An older broker ignores the flag
- *     and stores a commit
+ * @param start whether this is a start position (see {@link CommittedOffset#isStart})
  * @param expected if set, the commit applies only if the currently committed offset equals this value; {@link #NONE}
- *     expects no committed offset. An older broker ignores the field
- * @param topicId if set, the commit applies only to the topic with this id. An older broker ignores the field
+ *     expects no committed offset
+ * @param topicId if set, the commit applies only to the topic with this id
  */
 public record OffsetCommit(TopicPartition partition, Position position, String metadata, boolean start,
     @Nullable Long expected, @Nullable UUID topicId) {

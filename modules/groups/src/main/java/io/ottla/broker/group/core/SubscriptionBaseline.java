@@ -17,9 +17,9 @@ import java.util.UUID;
  * The partitions that a subscription covered when it was made. The metadata does not record when a partition was
  * created, so this snapshot is what lets any later coordinator recognize newer partitions.
  *
- * <p>The snapshot is a property of the member, which older brokers store unchanged. It starts with a hash of the
- * subscription, because an older coordinator replaces a subscription without replacing its snapshot. For each topic,
- * its id in base64 and its partition count follow.
+ * <p>The snapshot is a property of the member. It starts with a hash of the subscription, because an earlier release
+ * can have stored another subscription without replacing the snapshot. For each topic, its id in base64 and its
+ * partition count follow.
  */
 final class SubscriptionBaseline {
   private static final String PROPERTY = "subscription.baseline";

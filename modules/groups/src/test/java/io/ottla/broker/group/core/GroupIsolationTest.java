@@ -48,7 +48,7 @@ class GroupIsolationTest extends GroupFixture {
   }
 
   @Test
-  void aNewSubscriptionLeavesHeadroomForAnOlderCoordinator() {
+  void aNewSubscriptionLeavesHeadroomForItsAssignment() {
     create("a", true);
     assertThat(refused(coordinator.members().subscribe(GROUP, "a", subscriptionOf(499_900), now())))
         .isEqualTo(ErrorCode.RECORD_TOO_LARGE);
