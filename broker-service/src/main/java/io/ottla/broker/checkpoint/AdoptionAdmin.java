@@ -6,7 +6,6 @@ import io.ottla.broker.remote.bucket.BucketException;
 import io.ottla.broker.security.RequestContext;
 import io.ottla.common.error.ErrorCode;
 import io.ottla.common.metadata.MetadataImage;
-import io.ottla.common.metadata.MetadataLevel;
 import io.ottla.common.metadata.remote.BucketIdentity;
 import io.ottla.common.security.AclOperation;
 import io.ottla.common.wire.admin.AdoptClusterRequest;
@@ -27,7 +26,6 @@ public final class AdoptionAdmin {
   public void adopt(RequestContext context, String source, boolean force) {
     AuthorizedAdmin admin = admins.forClient(context);
     admin.requireOnCluster(AclOperation.ALTER);
-    admin.requireLevel(MetadataLevel.RELEASE_0_3, "Tiered storage");
     admin.requireLatest();
     // Any other id may be that of an unrelated cluster in the same bucket. The controller rejects it.
     if (admin.image().remote().sourceClusters().contains(source)) {

@@ -10,7 +10,6 @@ import io.ottla.broker.remote.bucket.BucketException;
 import io.ottla.broker.security.RequestContext;
 import io.ottla.common.error.ErrorCode;
 import io.ottla.common.memory.HeldMemory;
-import io.ottla.common.metadata.MetadataLevel;
 import io.ottla.common.security.AclOperation;
 import io.ottla.common.security.access.Audit;
 import io.ottla.common.wire.admin.CompleteRestoreRequest;
@@ -70,7 +69,6 @@ public final class CheckpointAdmin {
   public void completeRestore(RequestContext context, String clusterId) {
     AuthorizedAdmin cluster = admin.forClient(context);
     cluster.requireOnCluster(AclOperation.ALTER);
-    cluster.requireLevel(MetadataLevel.RELEASE_0_3, "A restore from a bucket");
     if (!CheckpointStore.isClusterId(clusterId)) {
       throw ErrorCode.INVALID_REQUEST.exception("The source is not a valid cluster id.");
     }

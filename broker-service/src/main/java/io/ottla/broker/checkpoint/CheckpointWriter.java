@@ -9,7 +9,6 @@ import io.ottla.broker.runtime.BrokerView;
 import io.ottla.common.error.ErrorCode;
 import io.ottla.common.memory.MemoryBudget;
 import io.ottla.common.metadata.MetadataImage;
-import io.ottla.common.metadata.MetadataLevel;
 import io.ottla.common.metadata.QuorumRecovery;
 import io.ottla.common.metadata.TopicImage;
 import io.ottla.common.wire.WireJson;
@@ -57,7 +56,7 @@ public final class CheckpointWriter {
    * @param index the bucket has a checkpoint with the metadata as of this index
    * @param complete whether every coordinator has responded
    * @param problems names the offsets and positions that are outdated or missing
-   * @param coverage null below metadata level 5, or if another broker has written a later checkpoint
+   * @param coverage null if another broker has written a later checkpoint
    */
   record Result(long index, boolean complete, List<String> problems, @Nullable Coverage coverage) {}
 
@@ -106,17 +105,14 @@ public final class CheckpointWriter {
     }
     ObjectNode checkpoint = state(clusterId, image, progress);
     String digest = Hmac.digest(WireJson.write(checkpoint));
-    boolean tracksUploads = image.level() >= MetadataLevel.RELEASE_0_4;
-    Coverage coverage = tracksUploads ? coverage(newest, progress.digest(), image, begunMs) : Coverage.NONE;
+    Coverage coverage = coverage(newest, progress.digest(), image, begunMs);
     if (newest != null && newest.digest().equals(digest) && newest.coverage().equals(coverage)) {
       known = complete ? new Known(newest.name(), digest, coverage, begunMs) : newest;
     } else {
-      if (tracksUploads) {
-        AtomicLong loadedBytes = new AtomicLong();
-        coverage = new CoveredSections(names,
-            some -> store.firstValid(clusterId, some, size -> memory.growFor(loadedBytes.addAndGet(size))),
-            maxProgressBytes).addTo(checkpoint, image, coverage);
-      }
+      AtomicLong loadedBytes = new AtomicLong();
+      coverage = new CoveredSections(names,
+          some -> store.firstValid(clusterId, some, size -> memory.growFor(loadedBytes.addAndGet(size))),
+          maxProgressBytes).addTo(checkpoint, image, coverage);
       // A slow clock must not place this checkpoint before an older one with the same index.
       long timeMs = names.stream().filter(name -> name.index() == image.index()).mapToLong(name -> name.timeMs() + 1)
           .reduce(begunMs, Math::max);
@@ -130,7 +126,7 @@ public final class CheckpointWriter {
         prune(written, names, coverage);
       }
     }
-    return new Result(image.index(), complete, progress.problems(), tracksUploads ? coverage : null);
+    return new Result(image.index(), complete, progress.problems(), coverage);
   }
 
   /** Adds a cut if the positions have changed, and compares the pending cuts with the uploads. */

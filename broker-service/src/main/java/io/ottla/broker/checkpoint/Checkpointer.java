@@ -9,7 +9,6 @@ import io.ottla.broker.runtime.Futures;
 import io.ottla.common.error.ErrorCode;
 import io.ottla.common.error.OttlaException;
 import io.ottla.common.metadata.MetadataImage;
-import io.ottla.common.metadata.MetadataLevel;
 import io.ottla.common.process.NodeThreads;
 import io.ottla.common.time.MonotonicClock;
 import java.time.Duration;
@@ -87,8 +86,9 @@ public final class Checkpointer implements CheckpointGate, RemoteTask, AutoClose
     }
   }
 
+  /** A starting broker has an empty image. */
   private boolean isReady(MetadataImage image) {
-    return image.level() >= MetadataLevel.RELEASE_0_3 && !view.clusterId().isEmpty();
+    return image.index() > 0 && !view.clusterId().isEmpty();
   }
 
   @Override
@@ -153,8 +153,7 @@ public final class Checkpointer implements CheckpointGate, RemoteTask, AutoClose
       throw ErrorCode.CONTROLLER_NOT_AVAILABLE.exception("No controller responds.");
     }
     if (!isReady(view.image())) {
-      throw ErrorCode.UNSUPPORTED_LEVEL.exception("A checkpoint requires metadata level " + MetadataLevel.RELEASE_0_3
-          + ". Upgrade all nodes, then run: ottla features upgrade");
+      throw unavailable("This broker is still starting.");
     }
     return write(true);
   }

@@ -18,7 +18,7 @@ import org.jspecify.annotations.Nullable;
  * of high watermarks that were read later. All output of the input before the positions is below those watermarks, so
  * the positions are <em>covered</em> when the uploads reach them. Each checkpoint stores this value.
  *
- * @param digest identifies the checkpoint's own positions; empty if it was written below metadata level 5
+ * @param digest identifies the checkpoint's own positions; empty if the checkpoint was stored without a coverage
  * @param coveredMs when the covered positions were current, or 0 if that is unknown or no cut is pending
  * @param pending oldest first; the last cut has the checkpoint's own positions
  */

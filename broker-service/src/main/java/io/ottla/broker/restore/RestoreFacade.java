@@ -7,7 +7,6 @@ import io.ottla.broker.security.AuditedChanges;
 import io.ottla.broker.security.RequestContext;
 import io.ottla.common.error.ErrorCode;
 import io.ottla.common.metadata.MetadataImage;
-import io.ottla.common.metadata.MetadataLevel;
 import io.ottla.common.metadata.TopicImage;
 import io.ottla.common.metadata.remote.RemoteTopic;
 import io.ottla.common.security.AclOperation;
@@ -40,7 +39,6 @@ public final class RestoreFacade {
     AuthorizedAdmin admin = admins.forClient(context);
     // The request can name any topic in the bucket, whatever ACLs protected it, so CREATE is not sufficient.
     admin.requireOnCluster(AclOperation.ALTER);
-    admin.requireLevel(MetadataLevel.RELEASE_0_3, "A restore from a bucket");
     if (restorer == null) {
       throw ErrorCode.INVALID_CONFIG.exception("This broker has no bucket. Set remote.storage.url on all brokers.");
     }

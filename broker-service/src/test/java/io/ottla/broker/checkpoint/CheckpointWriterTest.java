@@ -13,7 +13,6 @@ import io.ottla.broker.remote.bucket.MemoryBucket.Operation;
 import io.ottla.common.memory.MemoryUse;
 import io.ottla.common.metadata.ConfigResource;
 import io.ottla.common.metadata.Endpoint;
-import io.ottla.common.metadata.MetadataLevel;
 import io.ottla.common.metadata.MetadataRecord;
 import io.ottla.common.metadata.QuorumRecovery;
 import io.ottla.common.security.Acl;
@@ -177,12 +176,9 @@ class CheckpointWriterTest {
   }
 
   @Test
-  void aRestoreCanTellWhetherTheSourceHadLevel5() throws InterruptedException {
+  void aCheckpointHasTheSettingThatKeepsTheMeaningOfSchemaIds() throws InterruptedException {
     String maxId = "/read_only_configs/schema.registry.first.message.max.id";
     writeOffsets(1);
-    assertThat(cluster.newest().at(maxId).isMissingNode()).isTrue();
-    cluster.log.add(new MetadataRecord.FeatureLevel(MetadataLevel.FEATURE, MetadataLevel.RELEASE_0_4));
-    writeOffsets(2);
     assertThat(cluster.newest().at(maxId).asText()).isEqualTo("0");
   }
 
@@ -281,9 +277,11 @@ class CheckpointWriterTest {
     GoldenFile golden = GoldenFile.open("cluster-checkpoint.txt");
     String key = cluster.bucket.keys().getFirst();
     golden.encoded("key", key.getBytes(UTF_8));
-    byte[] stored = golden.encoded("checkpoint", cluster.bucket.bytes(key));
+    for (byte[] stored : List.of(golden.released("checkpoint"),
+        golden.encoded("checkpoint with coverage", cluster.bucket.bytes(key)))) {
+      assertThat(CheckpointJson.encode(Objects.requireNonNull(CheckpointJson.decode(stored)))).isEqualTo(stored);
+    }
     golden.verify();
-    assertThat(CheckpointJson.encode(Objects.requireNonNull(CheckpointJson.decode(stored)))).isEqualTo(stored);
   }
 
   @Test

@@ -3,6 +3,8 @@ package io.ottla.broker.checkpoint;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.ottla.broker.catalog.MetadataLog;
 import io.ottla.broker.golden.GoldenFile;
 import io.ottla.broker.remote.bucket.MemoryBucket.Operation;
 import io.ottla.broker.remote.status.RemoteStatus;
@@ -15,7 +17,10 @@ import java.util.stream.LongStream;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
-/** The cluster starts at metadata level 4, with a group that has turned 10 of 1,000 uploaded credits into fees. */
+/**
+ * The cluster starts with a group that has turned 10 of 1,000 uploaded credits into fees, and with a checkpoint of
+ * release 0.3, which has no coverage.
+ */
 class CoverageTest {
   private static final long MINUTE_MS = 60_000;
 
@@ -24,13 +29,17 @@ class CoverageTest {
   private final CheckpointWriter writer = pipeline.writer(pipeline.view(1), 1 << 20);
 
   @BeforeEach
-  void upgrade() throws InterruptedException {
+  void storeFirstCheckpoint() throws InterruptedException {
     pipeline.log("credits").append(1_000);
     pipeline.log("jobs").append(10);
     pipeline.transform("credits", "fees", 10);
     List.of("credits", "fees", "jobs", "dead").forEach(topic -> pipeline.log(topic).upload());
-    assertThat(checkpoint().has(Coverage.FIELD)).isFalse();
-    pipeline.upgrade();
+    cluster.nowMs += MINUTE_MS;
+    pipeline.writer(pipeline.view(1), 1 << 20).write(false);
+    ObjectNode stored = ((ObjectNode) cluster.newest()).remove(List.of(Coverage.FIELD));
+    cluster.store.put(MetadataLog.CLUSTER, cluster.log.end(), cluster.nowMs, stored);
+    assertThat(cluster.newest().has(Coverage.FIELD)).isFalse();
+    cluster.log.add(); // later checkpoints have a higher index
   }
 
   private JsonNode checkpoint() throws InterruptedException {

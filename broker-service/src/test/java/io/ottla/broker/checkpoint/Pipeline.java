@@ -11,7 +11,6 @@ import io.ottla.broker.records.fetch.PartitionOffsets;
 import io.ottla.broker.runtime.BrokerView;
 import io.ottla.common.error.ErrorCode;
 import io.ottla.common.metadata.MetadataImage;
-import io.ottla.common.metadata.MetadataLevel;
 import io.ottla.common.metadata.MetadataRecord;
 import io.ottla.common.metadata.MetadataRecord.RemoteRecord;
 import io.ottla.common.metadata.TopicImage;
@@ -115,10 +114,6 @@ final class Pipeline implements StateSource {
     public long recordTimeMs() {
       return cluster.nowMs;
     }
-  }
-
-  void upgrade() {
-    cluster.log.add(new MetadataRecord.FeatureLevel(MetadataLevel.FEATURE, MetadataLevel.RELEASE_0_4));
   }
 
   View view(int brokerId) {

@@ -49,7 +49,6 @@ final class RestoreSim {
     this.maxBytes = random.nextInt(4) == 0 ? 1_000 : 1 << 20;
     pipeline.reportsStableOffsets = bug == Bug.CUTS_END_AT_THE_LAST_STABLE_OFFSET;
     pipeline.skipsCatchUp = bug == Bug.CUTS_USE_OUTDATED_METADATA;
-    pipeline.upgrade();
     views.forEach(view -> writers.add(pipeline.writer(view, maxBytes)));
   }
 

@@ -60,7 +60,7 @@ final class TestCluster implements StateSource {
     this.log = log;
     this.bucket = bucket;
     this.store = new CheckpointStore(bucket);
-    log.add(new MetadataRecord.FeatureLevel(MetadataLevel.FEATURE, MetadataLevel.RELEASE_0_3));
+    log.add(new MetadataRecord.FeatureLevel(MetadataLevel.FEATURE, MetadataLevel.RELEASE_0_4));
   }
 
   BrokerView view(int brokerId) {

@@ -67,7 +67,6 @@ public final class ErrorResponseWriter {
   /** Replaces the numbers that the clients of a schema registry would misread, such as 40901 (incompatible schema). */
   private static HttpError ofRegistry(ErrorCode code) {
     return HttpError.of(switch (code) {
-      case UNSUPPORTED_LEVEL -> ErrorCode.NOT_PERMITTED_IN_MODE;
       case INVALID_UPDATE_VERSION, INVALID_CLUSTER_ID, STALE_BROKER_EPOCH, UNKNOWN_BROKER -> ErrorCode.BUSY;
       default -> code;
     });

@@ -4,7 +4,6 @@ import io.ottla.broker.admin.AdminFacade;
 import io.ottla.broker.admin.AuthorizedAdmin;
 import io.ottla.broker.http.api.MediaTypes;
 import io.ottla.broker.http.api.SessionCookies;
-import io.ottla.broker.http.api.Warnings;
 import io.ottla.broker.http.api.docs.ApiDoc;
 import io.ottla.broker.http.api.docs.ErrorResponse;
 import io.ottla.broker.http.api.docs.ResponseHeader;
@@ -14,7 +13,6 @@ import io.ottla.broker.security.RequestContext;
 import io.ottla.broker.security.SignOutLimit;
 import io.ottla.common.config.NodeConfig;
 import io.ottla.common.error.OttlaException;
-import io.ottla.common.metadata.MetadataLevel;
 import io.ottla.common.security.Acl;
 import io.ottla.common.security.AclOperation;
 import io.ottla.common.security.ResourceType;
@@ -119,16 +117,11 @@ public final class SessionController {
   @DeleteMapping("/login")
   ResponseEntity<Void> signOut(RequestContext context, HttpServletRequest request, HttpServletResponse response) {
     ConsolePages.requireEnabled(config.console());
-    cookies.signOut(request, response).ifPresent(end -> endCopies(admin.forClient(context), end, response));
+    cookies.signOut(request, response).ifPresent(end -> endCopies(admin.forClient(context), end));
     return ResponseEntity.noContent().build();
   }
 
-  private void endCopies(AuthorizedAdmin cluster, EndSessionsRequest end, HttpServletResponse response) {
-    if (cluster.image().level() < MetadataLevel.RELEASE_0_3) {
-      Warnings.add(response, "Copies of the session cookie stay valid, because ending them requires metadata level "
-          + MetadataLevel.RELEASE_0_3 + ". To raise the level, run: ottla features upgrade");
-      return;
-    }
+  private void endCopies(AuthorizedAdmin cluster, EndSessionsRequest end) {
     try {
       signOuts.admit(end.user());
       cluster.administer(end);

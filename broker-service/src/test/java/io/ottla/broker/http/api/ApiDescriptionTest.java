@@ -7,7 +7,6 @@ import com.fasterxml.jackson.databind.ObjectMapper;
 import io.ottla.broker.http.api.ApiDocument.Operation;
 import io.ottla.common.error.ErrorCode;
 import io.ottla.common.error.OttlaException;
-import io.ottla.common.metadata.MetadataLevel;
 import io.ottla.common.metadata.MetadataRecord;
 import io.swagger.v3.oas.annotations.Hidden;
 import java.net.http.HttpRequest;
@@ -129,17 +128,8 @@ class ApiDescriptionTest {
         continue;
       }
       if (operation.node().path("operationId").asText().equals("describeSchema")) {
-        if (cluster.image().level() < MetadataLevel.KAFKA_PROTOCOL) {
-          cluster.change(List.of(new MetadataRecord.FeatureLevel(MetadataLevel.FEATURE, MetadataLevel.KAFKA_PROTOCOL)));
-        }
         cluster.change(
             List.of(new MetadataRecord.SchemaRecord(cluster.image().topic("orders").orElseThrow().id(), 1, "{}")));
-      }
-      if (operation.id().equals("alterGroupConfigs") && cluster.image().level() < MetadataLevel.RELEASE_0_3) {
-        cluster.change(List.of(new MetadataRecord.FeatureLevel(MetadataLevel.FEATURE, MetadataLevel.RELEASE_0_3)));
-      }
-      if (operation.id().equals("listLeaderCandidates")) {
-        cluster.change(List.of(new MetadataRecord.FeatureLevel(MetadataLevel.FEATURE, MetadataLevel.RELEASE_0_4)));
       }
       // The fake cluster already has the example's topic, with another partition count.
       String url = operation.example() + (operation.id().equals("putTopic") ? "-new" : "");

@@ -16,7 +16,6 @@ import io.ottla.broker.transaction.AtomicWriteGateway;
 import io.ottla.broker.transaction.InMemoryCoordinator;
 import io.ottla.common.error.ErrorCode;
 import io.ottla.common.metadata.ConfigResource;
-import io.ottla.common.metadata.MetadataLevel;
 import io.ottla.common.metadata.MetadataRecord;
 import io.ottla.common.metadata.registry.SchemaType;
 import io.ottla.common.process.EventLoop;
@@ -87,8 +86,8 @@ class AtomicWriteApiTest {
             new GatewayLimits(2, 100_000, 200), OptionalLong::empty, _ -> {}, EventLoop.NONE),
         new InMemoryCoordinator(decision -> decision.participants().partitions()
             .forEach(partition -> leader.appendMarker(partition, decision.marker()))));
-    cluster.change(List.of(new MetadataRecord.FeatureLevel(MetadataLevel.FEATURE, MetadataLevel.RELEASE_0_3),
-        new MetadataRecord.ConfigRecord(ConfigResource.topic("orders"), "value.schema.validation", "full")));
+    cluster.change(
+        List.of(new MetadataRecord.ConfigRecord(ConfigResource.topic("orders"), "value.schema.validation", "full")));
     cluster.change(TestSubjects.register(cluster.image(), "orders-value", SchemaType.AVRO, TestSubjects.ORDER));
     String order = "{'topic':'orders','partition':0,'value':{'id':7}}";
 

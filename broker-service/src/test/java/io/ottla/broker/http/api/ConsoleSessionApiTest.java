@@ -3,8 +3,6 @@ package io.ottla.broker.http.api;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.ottla.common.error.ErrorCode;
-import io.ottla.common.metadata.MetadataLevel;
-import io.ottla.common.metadata.MetadataRecord;
 import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
 import java.util.List;
@@ -110,11 +108,6 @@ class ConsoleSessionApiTest {
   @Test
   void aSignOutEndsCopiesOfTheCookieOrReportsThatItCouldNot() throws Exception {
     server.reset();
-    HttpResponse<String> belowLevelFour = signOut(signIn("bob"));
-    assertThat(belowLevelFour.statusCode()).isEqualTo(204);
-    assertThat(belowLevelFour.headers().firstValue("Warning").orElseThrow()).contains("stay valid");
-
-    server.cluster.change(List.of(new MetadataRecord.FeatureLevel(MetadataLevel.FEATURE, MetadataLevel.RELEASE_0_3)));
     server.cluster.failure = ErrorCode.CONTROLLER_NOT_AVAILABLE.exception("No controller responds.");
     List<String> cookies = signIn("bob");
     HttpResponse<String> withoutQuorum = signOut(cookies);

@@ -16,7 +16,7 @@ class DecimalWarningsApiTest {
 
   @Test
   void everyRegistrationOfAMisleadingDecimalSucceedsWithWarnings() throws Exception {
-    ApiServer.freshCluster().change(List.of(RegistryApiTest.LEVEL));
+    ApiServer.freshCluster();
     String schema = """
         {'type':'record','name':'R','fields':[{'name':'tax','type':'bytes','logicalType':'decimal'},
         {'name':'net','type':{'type':'bytes','logicalType':'decimal','precision':12,'scale':2},'default':'0.00'}]}""";

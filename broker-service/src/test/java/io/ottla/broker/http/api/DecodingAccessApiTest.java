@@ -12,8 +12,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.ottla.broker.queue.webhook.WebhookSender;
 import io.ottla.broker.records.decode.DecodeFixtures;
 import io.ottla.broker.registry.RegistryAccess;
-import io.ottla.common.metadata.MetadataLevel;
-import io.ottla.common.metadata.MetadataRecord;
 import io.ottla.common.metadata.registry.SchemaType;
 import io.ottla.common.record.Record;
 import io.ottla.common.security.AclOperation;
@@ -56,8 +54,7 @@ class DecodingAccessApiTest {
   @BeforeEach
   void writeRecords() {
     server.reset();
-    server.cluster.change(List.of(new MetadataRecord.FeatureLevel(MetadataLevel.FEATURE, MetadataLevel.RELEASE_0_3),
-        allow("bob", AclOperation.READ, ResourceType.GROUP, "gb")));
+    server.cluster.change(List.of(allow("bob", AclOperation.READ, ResourceType.GROUP, "gb")));
     server.cluster.change(List.of(DecodeFixtures.typed("b1")));
     server.cluster.change(DecodeFixtures.orderSchema("b1-value"));
     server.cluster.change(DecodeFixtures.schema("payroll", 2, SchemaType.AVRO,

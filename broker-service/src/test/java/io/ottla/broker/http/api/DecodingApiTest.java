@@ -11,8 +11,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import io.ottla.broker.records.decode.DecodeFixtures;
-import io.ottla.common.metadata.MetadataLevel;
-import io.ottla.common.metadata.MetadataRecord;
 import io.ottla.common.metadata.registry.SchemaType;
 import io.ottla.common.record.Record;
 import java.net.URLEncoder;
@@ -36,7 +34,6 @@ class DecodingApiTest extends ConsumerCalls {
 
   @BeforeEach
   void register() {
-    cluster.change(List.of(new MetadataRecord.FeatureLevel(MetadataLevel.FEATURE, MetadataLevel.RELEASE_0_3)));
     cluster.change(DecodeFixtures.orderSchema("orders-value"));
   }
 
@@ -229,14 +226,5 @@ class DecodingApiTest extends ConsumerCalls {
     expect(204, "POST", "/subscriptions/hook/pause", "");
     assertThat(json(ApiServer.get("/subscriptions/hook")).get("decode")).hasToString("false");
     assertThat(json(send("PUT", "/subscriptions/hook", settings + "}")).has("decode")).isFalse();
-  }
-
-  @Test
-  void storedOptionsNeedTheMetadataLevel() throws Exception {
-    cluster.reset();
-    cluster.change(List.of(new MetadataRecord.FeatureLevel(MetadataLevel.FEATURE, MetadataLevel.KAFKA_PROTOCOL)));
-    assertThat(List.of(send("POST", GROUP, "{'format':'avro'}"),
-        send("PUT", "/subscriptions/hook", "{'topic':'orders','url':'http://127.0.0.1:8000/hook','decode':true}")))
-        .allSatisfy(response -> assertThat(response.body()).contains("requires metadata level 4"));
   }
 }

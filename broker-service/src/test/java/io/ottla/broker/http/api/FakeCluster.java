@@ -269,7 +269,7 @@ final class FakeCluster
         new PartitionState(List.of(1, 3), List.of(3), List.of(), PartitionState.NO_LEADER, List.of(1), List.of(3), 3,
             led.leaderRecoveryState(), 0, 0, List.of(new UUID(1, 1), new UUID(1, 3)))));
     records.add(new MetadataRecord.ConfigRecord(ConfigResource.broker(4), BrokerConfigs.DECOMMISSION, "true"));
-    records.add(new MetadataRecord.FeatureLevel(MetadataLevel.FEATURE, MetadataLevel.SECURITY));
+    records.add(new MetadataRecord.FeatureLevel(MetadataLevel.FEATURE, MetadataLevel.RELEASE_0_4));
     records.add(new MetadataRecord.UserRecord(new User("alice", "none", true)));
     records.add(new MetadataRecord.ApiKeyRecord(
         new ApiKey("5f1d9a20c4e83b77", "alice", ApiKey.hashOf("secret"), "nightly import", 0, ApiKey.NEVER)));
@@ -560,7 +560,7 @@ final class FakeCluster
           obstacles,
           List.of(new BalanceResponse.BrokerLoad(4, null, BalanceResponse.State.IN_SERVICE, 0, 1, null, null)),
           0);
-      case UpdateFeaturesRequest _ -> new UpdateFeaturesResponse(2, 2, List.of(), 0);
+      case UpdateFeaturesRequest _ -> new UpdateFeaturesResponse(5, 5, List.of(), 0);
       case CreatePartitionsRequest create -> new CreatePartitionsResponse(create.partitions(), 3, 5);
       case RaiseReplicationFactorRequest _ -> new AlterTopicConfigsResponse(5);
       case ElectLeadersRequest elect -> elect(elect);

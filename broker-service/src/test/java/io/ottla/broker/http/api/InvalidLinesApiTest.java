@@ -18,7 +18,6 @@ import io.ottla.broker.runtime.SingleBroker;
 import io.ottla.common.error.ErrorCode;
 import io.ottla.common.memory.HeldMemory;
 import io.ottla.common.metadata.ConfigResource;
-import io.ottla.common.metadata.MetadataLevel;
 import io.ottla.common.metadata.MetadataRecord;
 import io.ottla.common.metadata.MetadataRecord.ConfigRecord;
 import io.ottla.common.metadata.MetadataRecord.SchemaRecord;
@@ -224,7 +223,6 @@ class InvalidLinesApiTest {
     assertThat(post(TO_DEAD, NDJSON, GOOD, "Expected-Offset", "0").statusCode()).isEqualTo(400);
     changeDead(new ConfigRecord(ConfigResource.topic("dead"), "cleanup.policy", "compact"));
     assertThat(post(TO_DEAD, NDJSON, "x").body()).contains("is compacted");
-    cluster.change(List.of(new MetadataRecord.FeatureLevel(MetadataLevel.FEATURE, MetadataLevel.KAFKA_PROTOCOL)));
     changeDead(new SchemaRecord(DEAD, 1, ORDER));
     assertThat(post(TO_DEAD, NDJSON, "x").body()).contains("has a schema");
     assertThat(broker.values()).isEmpty();

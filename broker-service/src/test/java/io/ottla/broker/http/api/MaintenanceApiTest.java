@@ -6,8 +6,9 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import io.ottla.common.error.ErrorCode;
 import io.ottla.common.error.OttlaException;
-import io.ottla.common.metadata.MetadataLevel;
+import io.ottla.common.metadata.ConfigResource;
 import io.ottla.common.metadata.MetadataRecord;
+import io.ottla.common.metadata.settings.ClusterConfigs;
 import io.ottla.common.wire.admin.AlterClusterConfigsRequest;
 import io.ottla.common.wire.admin.AlterTopicConfigsRequest;
 import io.ottla.common.wire.admin.AlterTopicConfigsRequest.Change;
@@ -387,7 +388,9 @@ class MaintenanceApiTest {
         new AlterClusterConfigsRequest(
             List.of(new Change("log.roll.ms", "7"), new Change("log.retention.ms", null)), true));
     assertThat(ApiServer.get(configs + "/log.retention.ms").body()).contains("\"is_read_only\":false");
-    assertThat(ApiServer.get(configs + "/min.insync.replicas").body()).contains("\"is_read_only\":true");
+    String permanent = ClusterConfigs.OFFSETS_TOPIC_REPLICATION_FACTOR;
+    cluster.change(List.of(new MetadataRecord.ConfigRecord(ConfigResource.CLUSTER, permanent, "3")));
+    assertThat(ApiServer.get(configs + "/" + permanent).body()).contains("\"is_read_only\":true");
   }
 
   @ParameterizedTest
@@ -400,7 +403,6 @@ class MaintenanceApiTest {
 
   @Test
   void aTopicGetsAHigherReplicationFactor() throws Exception {
-    cluster.change(List.of(new MetadataRecord.FeatureLevel(MetadataLevel.FEATURE, MetadataLevel.RELEASE_0_4)));
     JsonNode topic = json(ApiServer.send("PATCH", ORDERS, J, "{\"replication_factor\":4}"), 200);
     assertThat(topic.path("replication_factor").asInt()).isEqualTo(4);
     assertThat(cluster.changes).containsExactly(new RaiseReplicationFactorRequest("orders", 4));

@@ -12,10 +12,10 @@ import static org.junit.jupiter.params.provider.Arguments.arguments;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
-import io.ottla.common.metadata.MetadataLevel;
 import io.ottla.common.metadata.MetadataRecord;
 import io.ottla.common.metadata.TopicImage;
 import io.ottla.common.metadata.queue.DeadLetterSecret;
+import io.ottla.common.metadata.queue.QueueDefinition;
 import io.ottla.common.metadata.queue.QueueImage;
 import io.ottla.common.record.Record;
 import io.ottla.common.security.Acl;
@@ -143,7 +143,6 @@ class QueueAccessApiTest {
     List<String> needed = List.of(acls.split(" "));
     for (String missing : needed) {
       createQueues();
-      server.cluster.change(List.of(new MetadataRecord.FeatureLevel(MetadataLevel.FEATURE, MetadataLevel.RELEASE_0_3)));
       grant(needed.stream().filter(acl -> !acl.equals(missing)));
       if (missing.startsWith("READ")) {
         grant(Stream.of(missing.replace("READ", "DESCRIBE")));
@@ -158,8 +157,8 @@ class QueueAccessApiTest {
   void theBytesThatAListingReadsCountTowardTheQuota() throws Exception {
     createQueues();
     server.cluster.log.add(new Record(0, 1, null, new byte[50_000], List.of()));
-    server.cluster.change(List.of(new MetadataRecord.FeatureLevel(MetadataLevel.FEATURE, MetadataLevel.RELEASE_0_3),
-        new MetadataRecord.QuotaRecord(new QuotaEntity("bob", null, null), "consumer_byte_rate", 1e3)));
+    server.cluster
+        .change(List.of(new MetadataRecord.QuotaRecord(new QuotaEntity("bob", null, null), "consumer_byte_rate", 1e3)));
     grant(Stream.of("DESCRIBE:GROUP:jobs", "DESCRIBE:TOPIC:work"));
     assertThat(json(server.get("bob", "/queues/jobs/records")).path("records")).isEmpty();
     assertThat(server.get("bob", "/queues/jobs/records").statusCode()).isEqualTo(429);
@@ -168,7 +167,6 @@ class QueueAccessApiTest {
   @Test
   void onlyAProducerOfTheTopicRestoresWhatTurnsDeadLettersIntoJobs() throws Exception {
     createQueues();
-    server.cluster.change(List.of(new MetadataRecord.FeatureLevel(MetadataLevel.FEATURE, MetadataLevel.RELEASE_0_3)));
     json(as("admin", "PUT /queues/new", QUEUE.replace("}", ",\"start\":\"restore\"}")));
     assertThat(outcome(server.get("bob", "/queues/new/checkpoint"))).isEqualTo("403/40301");
     String signer = json(server.get("admin", "/queues/new/checkpoint")).at("/dead_letters/signers/0").toString();
@@ -191,7 +189,6 @@ class QueueAccessApiTest {
   @Test
   void restoringCopiesNeedsReadOnTheDeadLetterTopicAndNoErrorNamesIt() throws Exception {
     createQueues();
-    server.cluster.change(List.of(new MetadataRecord.FeatureLevel(MetadataLevel.FEATURE, MetadataLevel.RELEASE_0_3)));
     json(as("admin", "PUT /queues/new", QUEUE.replace("}", ",\"start\":\"restore\"}")));
     grant(Stream.of("READ:GROUP:*", "READ:TOPIC:work", "WRITE:TOPIC:work"));
     String copies = "{\"copies\":[{\"partition\":0,\"offset\":0}]}";
@@ -258,9 +255,10 @@ class QueueAccessApiTest {
   }
 
   @Test
-  void theCallerOfTheLastPutIsTheOwnerFromLevelFour() throws Exception {
+  void theCallerOfTheLastPutIsTheOwner() throws Exception {
     createQueues();
-    server.cluster.change(List.of(new MetadataRecord.FeatureLevel(MetadataLevel.FEATURE, MetadataLevel.RELEASE_0_3)));
+    QueueDefinition jobs = Objects.requireNonNull(server.cluster.image().queues().get("jobs"));
+    server.cluster.change(List.of(new MetadataRecord.QueueRecord(jobs.with(jobs.settings(), null).ownedBy(null))));
     grant(Stream.of("READ:GROUP:*", "READ:TOPIC:work", "WRITE:TOPIC:dead"));
     assertThat(describe("/queues/jobs").has("owner")).isFalse();
     assertThat(describe("/queues/jobs").path("needs_owner").asBoolean()).isTrue();
@@ -318,7 +316,6 @@ class QueueAccessApiTest {
   @Test
   void addedPartitionsNameAnOrderedQueueOnlyToClientsThatMayDescribeIt() throws Exception {
     createQueues();
-    server.cluster.change(List.of(new MetadataRecord.FeatureLevel(MetadataLevel.FEATURE, MetadataLevel.RELEASE_0_3)));
     grant(Stream.of("ALTER:TOPIC:work"));
     String grow = "PATCH /v3/clusters/c1/topics/work";
     String body = "{\"partitions_count\":2}";

@@ -12,8 +12,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.ottla.broker.queue.core.DeliverAt;
-import io.ottla.common.metadata.MetadataLevel;
-import io.ottla.common.metadata.MetadataRecord;
 import io.ottla.common.metadata.queue.Webhook;
 import io.ottla.common.record.Record;
 import java.net.http.HttpResponse;
@@ -37,10 +35,6 @@ class QueueControlApiTest {
     json(send("PUT", QUEUE, "{'topic':'work','ordering':'none','filter':null,'retry_delay_ms':60000}"));
   }
 
-  private void raiseLevel() {
-    cluster.change(List.of(new MetadataRecord.FeatureLevel(MetadataLevel.FEATURE, MetadataLevel.RELEASE_0_3)));
-  }
-
   private static String post(String path) throws Exception {
     return outcome(send("POST", QUEUE + path, ""));
   }
@@ -53,20 +47,6 @@ class QueueControlApiTest {
     return requireNonNull(requireNonNull(cluster.image().queues().get("hook")).webhook());
   }
 
-  @Test
-  void everyNewRequestAndSettingNamesItsLevel() throws Exception {
-    for (HttpResponse<String> response : List.of(send("POST", QUEUE + "/pause", ""), ApiServer.get(QUEUE + "/records"),
-        send("POST", QUEUE + "/records/0/0/cancel", ""), send("POST", QUEUE + "/records/0/0/due", ""),
-        send("PUT", QUEUE, "{'topic':'work','ordering':'key'}"),
-        send("PUT", QUEUE, "{'topic':'work','filter':'key = 1'}"), send("PUT", "/subscriptions/hook", HOOK + HEADERS),
-        send("PUT", "/subscriptions/hook", HOOK + ",'rate_limit_per_second':5}"))) {
-      assertThat(outcome(response)).as(response.body()).isEqualTo("409/40901");
-      assertThat(response.body()).contains("level 4");
-    }
-    assertThat(outcome(send("PUT", "/subscriptions/hook", HOOK + ",'rate_limit_per_second':null,'headers':{}}")))
-        .isEqualTo("201");
-  }
-
   private static List<String> warnings(String path, String body, String containing) throws Exception {
     HttpResponse<String> response = send("PUT", path, body);
     json(response);
@@ -75,7 +55,6 @@ class QueueControlApiTest {
 
   @Test
   void onlyAnOmittedFieldWarnsThatItRemovesADeliverySetting() throws Exception {
-    raiseLevel();
     for (String path : List.of(QUEUE, "/subscriptions/hook")) {
       boolean isQueue = path.equals(QUEUE);
       String base = isQueue ? "{'topic':'work'" : HOOK;
@@ -91,12 +70,9 @@ class QueueControlApiTest {
   }
 
   @Test
-  void descriptionsHaveTheDeliverySettingsOnlyFromLevel4() throws Exception {
+  void descriptionsHaveTheDeliverySettingsThatAreNotSet() throws Exception {
     String hook = "/subscriptions/hook";
-    assertThat(List.of(json(send("PUT", hook, HOOK + "}")), json(ApiServer.get(hook)), json(ApiServer.get(QUEUE))))
-        .allSatisfy(description -> assertThat(description.fieldNames()).toIterable()
-            .doesNotContain("ordering", "filter", "paused", "rate_limit_per_second", "header_names"));
-    raiseLevel();
+    assertThat(outcome(send("PUT", hook, HOOK + ",'rate_limit_per_second':null,'headers':{}}"))).isEqualTo("201");
     assertThat(ApiServer.get(QUEUE).body().replace("\"", "")).contains("ordering:none,filter:null,paused:false");
     assertThat(ApiServer.get(hook).body().replace("\"", ""))
         .contains("ordering:none,filter:null,rate_limit_per_second:null,header_names:[]");
@@ -104,7 +80,6 @@ class QueueControlApiTest {
 
   @Test
   void shareGroupInTheBodyWarnsIfItDiffersFromTheStoredValue() throws Exception {
-    raiseLevel();
     String shared = "{'topic':'work','share_group':true}";
     assertThat(warnings(QUEUE, shared, "'share_group'")).hasSize(1);
     assertThat(warnings(QUEUE, shared.replace("true", "false"), "'share_group'")).isEmpty();
@@ -114,7 +89,6 @@ class QueueControlApiTest {
 
   @Test
   void aPauseAcceptsSettlementsAndSurvivesAPutAndASeek() throws Exception {
-    raiseLevel();
     append(cluster, 2);
     JsonNode held = receive();
     assertThat(post("/pause")).isEqualTo("204");
@@ -132,7 +106,6 @@ class QueueControlApiTest {
 
   @Test
   void recordsAreListedInPagesAndEachStateHasItsResponse() throws Exception {
-    raiseLevel();
     append(cluster, 3);
     send("POST", QUEUE + "/ack", "{" + receipts(receive()) + "}");
     send("POST", QUEUE + "/release", "{" + receipts(receive()) + "}");
@@ -168,7 +141,6 @@ class QueueControlApiTest {
 
   @Test
   void aCancellationAndItsRetryWarnOfAnEarlierDelivery() throws Exception {
-    raiseLevel();
     append(cluster, 2);
     send("POST", QUEUE + "/release", "{" + receipts(receive()) + "}");
     for (int offset : List.of(0, 1, 0, 1)) {
@@ -181,7 +153,6 @@ class QueueControlApiTest {
 
   @Test
   void aQueueThatIsBeingRestoredCanBePausedButReadsNoRecordToCancelIt() throws Exception {
-    raiseLevel();
     append(cluster, 1);
     send("DELETE", QUEUE, "");
     json(send("PUT", QUEUE, "{'topic':'work','start':'restore'}"));
@@ -190,7 +161,6 @@ class QueueControlApiTest {
 
   @Test
   void aRestoredSubscriptionCannotBeResumedWithoutItsHeaderValues() throws Exception {
-    raiseLevel();
     String path = "/subscriptions/hook";
     String restore = HOOK.replace("latest", "restore") + ",'header_names':['Authorization']}";
     assertThat(json(send("PUT", path, restore)).toString()).doesNotContain("\"headers\"")
@@ -206,7 +176,6 @@ class QueueControlApiTest {
 
   @Test
   void headerValuesAreShownOnceAndNeverFollowANewUrl() throws Exception {
-    raiseLevel();
     String path = "/subscriptions/hook";
     assertThat(json(send("PUT", path, HOOK + ",'rate_limit_per_second':5" + HEADERS)).at("/headers/Authorization")
         .asText()).isEqualTo("Bearer t0ken");
@@ -230,7 +199,6 @@ class QueueControlApiTest {
 
   @Test
   void invalidSettingsAreRejectedWithoutQuotingAHeaderValue() throws Exception {
-    raiseLevel();
     for (String setting : List.of("'ordering':'fifo'", "'rate_limit_per_second':0", "'headers':{'A':null}",
         "'headers':{'A':'t0ken\\r\\nB: c'}", "'headers':{'A: t0ken':''}", "'headers':'A: t0ken'",
         "'headers':{'A':['t0ken']}", "'headers':{'A':'t0ken' 'B':'c'}",

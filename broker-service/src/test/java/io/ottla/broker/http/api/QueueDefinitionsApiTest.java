@@ -9,8 +9,6 @@ import static io.ottla.broker.http.api.QueueFixtures.send;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import io.ottla.common.metadata.MetadataLevel;
-import io.ottla.common.metadata.MetadataRecord;
 import io.ottla.common.metadata.queue.Webhook;
 import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
@@ -43,6 +41,7 @@ class QueueDefinitionsApiTest {
     assertThat(again.statusCode()).isEqualTo(200);
     assertThat(again.body().replace("\"", "")).isEqualTo("{name:jobs,topic:work,start:latest,lease_ms:30000,"
         + "max_deliveries:5,retry_delay_ms:0,dead_letter_topic:null,max_in_flight:2000,"
+        + "ordering:none,filter:null,paused:false,"
         + "counts:{available:1,leased:0,delayed:0,dead:0,lost:0,pending_dead_letters:0,filtered:0,"
         + "cancelled:0,waiting_for_key:0}}");
     assertThat(json(ApiServer.get("/queues")).path("queues")).containsExactly(json(again));
@@ -51,7 +50,6 @@ class QueueDefinitionsApiTest {
 
   @Test
   void aFilterIsValidatedAndApplied() throws Exception {
-    cluster.change(List.of(new MetadataRecord.FeatureLevel(MetadataLevel.FEATURE, MetadataLevel.RELEASE_0_3)));
     for (var invalid : List.of(send("PUT", "/queues/jobs", "{'topic':'work','filter':'a or'}"),
         send("PUT", "/subscriptions/hook", HOOK + ",'filter':'a or'}"))) {
       assertThat(outcome(invalid)).isEqualTo("400/400");
@@ -70,7 +68,6 @@ class QueueDefinitionsApiTest {
 
   @Test
   void onlyANewOrChangedFilterGetsWarnings() throws Exception {
-    cluster.change(List.of(new MetadataRecord.FeatureLevel(MetadataLevel.FEATURE, MetadataLevel.RELEASE_0_3)));
     for (String path : List.of("/queues/jobs", "/subscriptions/hook")) {
       assertThat(filterWarnings(path, "value.urgent")).singleElement().asString().contains("'value.urgent'");
       assertThat(filterWarnings(path, "value.urgent")).isEmpty();
@@ -172,13 +169,6 @@ class QueueDefinitionsApiTest {
   }
 
   @Test
-  void belowLevelThreeTheErrorNamesTheUpgrade() throws Exception {
-    cluster.reset();
-    assertThat(send("PUT", "/queues/jobs", "{'topic':'orders'}").body()).contains("40901", "features upgrade");
-    assertThat(ApiServer.get("/queues").body()).isEqualTo("{\"queues\":[]}");
-  }
-
-  @Test
   void aForeignPageCannotTakeALease() throws Exception {
     append(cluster, 1);
     send("PUT", "/queues/jobs", "{'topic':'work'}");
@@ -193,7 +183,6 @@ class QueueDefinitionsApiTest {
   void everyExampleWorks() throws Exception {
     List<ApiDocument.Operation> operations =
         ApiServer.document().operations().stream().filter(QueueDefinitionsApiTest::isAboutQueues).toList();
-    cluster.change(List.of(new MetadataRecord.FeatureLevel(MetadataLevel.FEATURE, MetadataLevel.RELEASE_0_3)));
     for (ApiDocument.Operation operation : operations) {
       // A seek needs every leader, and one partition of the examples' topic has none.
       String topic = operation.path().endsWith("/seek") ? "work" : "orders";

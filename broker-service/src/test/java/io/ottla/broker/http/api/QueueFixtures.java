@@ -5,7 +5,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
-import io.ottla.common.metadata.MetadataLevel;
 import io.ottla.common.metadata.MetadataRecord;
 import io.ottla.common.metadata.PartitionState;
 import io.ottla.common.record.Record;
@@ -23,10 +22,9 @@ final class QueueFixtures {
   private QueueFixtures() {
   }
 
-  /** Raises the metadata level, and creates the topics {@code work} and {@code dead} with one partition each. */
+  /** Creates the topics {@code work} and {@code dead} with one partition each. */
   static void prepare(FakeCluster cluster) {
     List<MetadataRecord> records = new ArrayList<>();
-    records.add(new MetadataRecord.FeatureLevel(MetadataLevel.FEATURE, MetadataLevel.KAFKA_PROTOCOL));
     PartitionState led = cluster.image().topic("orders").orElseThrow().partitions().getFirst();
     for (String name : List.of("work", FakeCluster.DEAD_LETTERS)) {
       UUID id = UUID.nameUUIDFromBytes(name.getBytes(UTF_8));

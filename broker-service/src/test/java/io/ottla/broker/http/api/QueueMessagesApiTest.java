@@ -158,9 +158,9 @@ class QueueMessagesApiTest {
     assertThat(cluster.deadLetters.getLast().value()).asString().isEqualTo("1");
 
     cluster.logStart = 1;
-    assertThat(send("POST", QUEUE + "/redrive", "{}").body()).isEqualTo("{\"redriven\":1,\"missing\":1}");
+    assertThat(send("POST", QUEUE + "/redrive", "{}").body()).isEqualTo("{\"redriven\":2,\"missing\":0}");
     assertThat(send("POST", QUEUE + "/redrive", "").body()).isEqualTo("{\"redriven\":0,\"missing\":0}");
-    assertThat(receiveAll()).containsExactly("1#1");
+    assertThat(receiveAll()).containsExactlyInAnyOrder("0#1", "1#1");
   }
 
   @Test

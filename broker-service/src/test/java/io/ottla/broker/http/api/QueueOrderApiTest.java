@@ -11,8 +11,6 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.ottla.broker.queue.core.Checkpoint;
 import io.ottla.broker.queue.core.QueuePartition;
-import io.ottla.common.metadata.MetadataLevel;
-import io.ottla.common.metadata.MetadataRecord;
 import io.ottla.common.record.Record;
 import java.util.List;
 import java.util.stream.IntStream;
@@ -29,7 +27,6 @@ class QueueOrderApiTest {
   @Test
   void aHotKeyIsLeasedOnceDescribedAndBackedUpBackwards() throws Exception {
     prepare(cluster);
-    cluster.change(List.of(new MetadataRecord.FeatureLevel(MetadataLevel.FEATURE, MetadataLevel.RELEASE_0_3)));
     cluster.log.addAll(IntStream.range(0, LIMIT + 10)
         .mapToObj(offset -> new Record(offset, FakeCluster.ARRIVAL, new byte[] {'k'}, null, List.of())).toList());
     JsonNode created = json(send("PUT", QUEUE, "{'topic':'work','ordering':'key','lease_ms':600000}"));

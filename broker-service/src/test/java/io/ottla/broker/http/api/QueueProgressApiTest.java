@@ -11,8 +11,6 @@ import static org.awaitility.Awaitility.await;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
-import io.ottla.common.metadata.MetadataLevel;
-import io.ottla.common.metadata.MetadataRecord;
 import java.net.http.HttpResponse;
 import java.util.List;
 import org.junit.jupiter.api.BeforeEach;
@@ -28,10 +26,6 @@ class QueueProgressApiTest {
   @BeforeEach
   void createTopics() {
     prepare(cluster);
-  }
-
-  private void raiseLevel() {
-    cluster.change(List.of(new MetadataRecord.FeatureLevel(MetadataLevel.FEATURE, MetadataLevel.RELEASE_0_3)));
   }
 
   private static JsonNode receive(int records) throws Exception {
@@ -55,7 +49,6 @@ class QueueProgressApiTest {
 
   @Test
   void onlyAPurgeDiscardsRedrivenCopies() throws Exception {
-    raiseLevel();
     append(cluster, 2);
     send("PUT", QUEUE, SETTINGS + "}");
     json(send("POST", QUEUE + "/reject", "{" + receipts(receive(1)) + "}"));
@@ -72,7 +65,6 @@ class QueueProgressApiTest {
 
   @Test
   void aSeekIsRejectedUntilTheCoordinatorHasAppliedTheDeletions() throws Exception {
-    raiseLevel();
     append(cluster, 1);
     send("PUT", QUEUE, SETTINGS + "}");
     json(send("POST", QUEUE + "/reject", "{" + receipts(receive(1)) + "}"));
@@ -94,7 +86,6 @@ class QueueProgressApiTest {
 
   @Test
   void aSeekNeedsTheLeadersOfItsPartitions() throws Exception {
-    raiseLevel();
     json(send("PUT", QUEUE, "{'topic':'orders'}"));
 
     HttpResponse<String> all = send("POST", QUEUE + "/seek", "{'to':'earliest'}");
@@ -111,8 +102,7 @@ class QueueProgressApiTest {
   }
 
   @Test
-  void fromLevel4ASeekRepeatsNoRecordOfAnUnlistedPartition() throws Exception {
-    raiseLevel();
+  void aSeekRepeatsNoRecordOfAnUnlistedPartition() throws Exception {
     append(cluster, 3);
     send("PUT", QUEUE, SETTINGS + "}");
     JsonNode first = receive(1);
@@ -135,17 +125,7 @@ class QueueProgressApiTest {
   }
 
   @Test
-  void checkpointsAndSignaturesNeedMetadataLevel4() throws Exception {
-    assertThat(outcome(send("PUT", QUEUE, SETTINGS + ",'start':'restore'}"))).isEqualTo("409/40901");
-    json(send("PUT", QUEUE, SETTINGS + "}"));
-    assertThat(outcome(ApiServer.get(QUEUE + "/checkpoint"))).isEqualTo("409/40901");
-    assertThat(outcome(send("POST", QUEUE + "/checkpoint", "{}"))).isEqualTo("409/40901");
-    assertThat(cluster.image().queues().values()).allMatch(queue -> queue.deadLetterSecret() == null);
-  }
-
-  @Test
   void aCheckpointRestoresTheUnsettledRecordsAndTheDeadLetters() throws Exception {
-    raiseLevel();
     append(cluster, 4);
     send("PUT", QUEUE, SETTINGS + "}");
     json(send("POST", QUEUE + "/reject", "{" + receipts(receive(1)) + "}"));
@@ -176,7 +156,6 @@ class QueueProgressApiTest {
 
   @Test
   void anInvalidCheckpointIsRejected() throws Exception {
-    raiseLevel();
     append(cluster, 2);
     send("PUT", QUEUE, SETTINGS + ",'start':'restore'}");
     for (String body : List.of("{'unsettled':[null]}", "{'unsettled':[{'partition':1073741824,'offset':0}]}",

@@ -12,8 +12,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import io.ottla.common.metadata.MetadataLevel;
-import io.ottla.common.metadata.MetadataRecord;
 import java.net.http.HttpResponse;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -125,8 +123,6 @@ class QueueRetriesApiTest {
     assertThat(second.at("/0/delivery_count").asInt()).isEqualTo(1);
 
     String later = ",'count_delivery':false,'delay_ms':600000";
-    assertThat(outcome(release(second, later))).isEqualTo("409/40901");
-    cluster.change(List.of(new MetadataRecord.FeatureLevel(MetadataLevel.FEATURE, MetadataLevel.RELEASE_0_3)));
     json(release(second, later));
     cluster.queues.failOver();
     assertThat(receive()).isEmpty();
@@ -135,13 +131,11 @@ class QueueRetriesApiTest {
   }
 
   @Test
-  void fromLevelFourEachNewUrlAndEachResumeIsStored() throws Exception {
+  void eachNewUrlAndEachResumeIsStored() throws Exception {
     String hook = "{'topic':'work','url':'http://127.0.0.1:8000/";
     send("PUT", "/subscriptions/hook", hook + "a'}");
-    send("PUT", "/subscriptions/hook", hook + "b'}");
     assertThat(restarts()).isNull();
 
-    cluster.change(List.of(new MetadataRecord.FeatureLevel(MetadataLevel.FEATURE, MetadataLevel.RELEASE_0_3)));
     send("PUT", "/subscriptions/hook", hook + "c'}");
     for (String action : List.of("pause", "resume", "resume", "rotate-secret")) {
       send("POST", "/subscriptions/hook/" + action, "");

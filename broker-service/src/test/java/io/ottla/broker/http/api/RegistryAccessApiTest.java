@@ -36,7 +36,6 @@ class RegistryAccessApiTest {
   @BeforeEach
   void registerSchemas() throws Exception {
     server.reset();
-    server.cluster.change(List.of(RegistryApiTest.LEVEL));
     call("admin", "POST " + MONEY_PATH + "/versions", body(MONEY, ""));
     assertThat(call("admin", "POST /subjects/b1-value/versions", body(PRICED, REFERENCE))).contains("'id':2");
   }

@@ -4,19 +4,15 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.ObjectMapper;
 import io.ottla.common.config.Dialect;
-import io.ottla.common.metadata.MetadataLevel;
-import io.ottla.common.metadata.MetadataRecord.FeatureLevel;
 import java.net.URI;
 import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
 import java.util.List;
 import java.util.Map;
 import java.util.UUID;
-import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
 class RegistryApiTest {
-  static final FeatureLevel LEVEL = new FeatureLevel(MetadataLevel.FEATURE, MetadataLevel.RELEASE_0_4);
   private static final ObjectMapper JSON = new ObjectMapper();
   private static final String VERSIONS = "/subjects/s/versions";
   private static final String FIRST = order("");
@@ -27,11 +23,6 @@ class RegistryApiTest {
   static final String REFERENCE = ",'references':[{'name':'Money','subject':'shop/money','version':-1}]";
 
   private final FakeCluster cluster = ApiServer.freshCluster();
-
-  @BeforeEach
-  void raiseLevel() {
-    cluster.change(List.of(LEVEL));
-  }
 
   static boolean isAboutRegistry(ApiDocument.Operation operation) {
     return operation.node().at("/tags/0").asText().equals("Schema registry");

@@ -4,17 +4,11 @@ import static io.ottla.broker.http.api.RegistryApiTest.body;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.util.List;
-import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
 /** The routes and the parameter with which backups and imports copy a registry. */
 class RegistryCopyApiTest {
   private final FakeCluster cluster = ApiServer.freshCluster();
-
-  @BeforeEach
-  void raiseLevel() {
-    cluster.change(List.of(RegistryApiTest.LEVEL));
-  }
 
   private static String call(String request, String body) throws Exception {
     String[] parts = request.split(" ", 2);

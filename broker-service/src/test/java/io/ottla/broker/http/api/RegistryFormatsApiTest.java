@@ -33,7 +33,7 @@ class RegistryFormatsApiTest {
 
   @BeforeEach
   void registerImport() throws Exception {
-    ApiServer.freshCluster().change(List.of(RegistryApiTest.LEVEL));
+    ApiServer.freshCluster();
     assertThat(post("/subjects/shop%2Fmoney.proto/versions", body(MONEY, PROTOBUF))).contains("'id':1");
   }
 

@@ -4,8 +4,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.ottla.common.error.ErrorCode;
 import io.ottla.common.error.OttlaException;
-import io.ottla.common.metadata.MetadataLevel;
-import io.ottla.common.metadata.MetadataRecord.FeatureLevel;
 import io.ottla.common.metadata.TopicSchema;
 import io.ottla.common.security.AclOperation;
 import io.ottla.common.security.ResourceType;
@@ -14,7 +12,6 @@ import java.net.http.HttpResponse;
 import java.nio.charset.Charset;
 import java.util.List;
 import java.util.Map;
-import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -23,14 +20,8 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 class SchemaApiTest {
   private static final String PATH = "/topics/orders/schema";
-  private static final FeatureLevel LEVEL = new FeatureLevel(MetadataLevel.FEATURE, MetadataLevel.RELEASE_0_4);
 
   private final FakeCluster cluster = ApiServer.freshCluster();
-
-  @BeforeEach
-  void upgrade() {
-    cluster.change(List.of(LEVEL));
-  }
 
   private static HttpResponse<String> put(String schema) throws Exception {
     return ApiServer.send("PUT", PATH, "application/schema+json", schema);
@@ -116,7 +107,6 @@ class SchemaApiTest {
   void aSchemaNeedsThePermissionsForSettings() throws Exception {
     try (ClosedServer server = new ClosedServer(Map.of())) {
       String path = "/topics/a-1/schema";
-      server.cluster.change(List.of(LEVEL));
       assertThat(server.get("alice", path).statusCode()).isEqualTo(403);
       server.cluster
           .change(List.of(ClosedServer.allow("alice", AclOperation.DESCRIBE_CONFIGS, ResourceType.TOPIC, "a-1")));

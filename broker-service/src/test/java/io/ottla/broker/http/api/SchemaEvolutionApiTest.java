@@ -7,7 +7,6 @@ import com.fasterxml.jackson.databind.node.TextNode;
 import io.ottla.broker.records.typed.TestSubjects;
 import io.ottla.broker.runtime.SingleBroker;
 import io.ottla.common.metadata.ConfigResource;
-import io.ottla.common.metadata.MetadataLevel;
 import io.ottla.common.metadata.MetadataRecord;
 import io.ottla.common.metadata.registry.SchemaType;
 import io.ottla.common.security.AclOperation;
@@ -39,8 +38,6 @@ class SchemaEvolutionApiTest {
   private static final String ORDER = "message Order { string id = 1; string name = 2; int32 qty = 3; }";
   private static final String CUSTOMER = "message Customer { string name = 1; string id = 2; }";
   private static final String FAX = ",{'name':'fax','type':'string','default':''}";
-  private static final MetadataRecord LEVEL =
-      new MetadataRecord.FeatureLevel(MetadataLevel.FEATURE, MetadataLevel.RELEASE_0_4);
 
   @TempDir
   private Path root;
@@ -50,10 +47,8 @@ class SchemaEvolutionApiTest {
   @BeforeEach
   void start() throws Exception {
     broker = new SingleBroker(root);
-    broker.change(List.of(LEVEL));
     broker.recreate(1);
     cluster = ApiServer.freshCluster();
-    cluster.change(List.of(LEVEL));
     cluster.producer = broker.gateway(cluster);
     set("value.schema.validation", "full");
   }
@@ -290,8 +285,7 @@ class SchemaEvolutionApiTest {
   void anErrorQuotesOnlyASchemaThatTheClientMayRead() throws Exception {
     broker.set("value.subject.name.strategy", "RECORD_NAME");
     try (ClosedServer closed = new ClosedServer(Map.of())) {
-      closed.cluster.change(List.of(LEVEL,
-          ClosedServer.allow("alice", AclOperation.WRITE, ResourceType.TOPIC, "orders"),
+      closed.cluster.change(List.of(ClosedServer.allow("alice", AclOperation.WRITE, ResourceType.TOPIC, "orders"),
           ClosedServer.allow("bob", AclOperation.WRITE, ResourceType.TOPIC, "orders"),
           ClosedServer.allow("bob", AclOperation.DESCRIBE, ResourceType.SUBJECT, "Contact")));
       closed.cluster.change(TestSubjects.register(closed.cluster.image(), "Contact", SchemaType.AVRO,

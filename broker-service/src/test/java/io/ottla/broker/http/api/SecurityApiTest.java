@@ -155,8 +155,7 @@ class SecurityApiTest {
   void aNewPasswordReplacesScramCredentialsAndANewApiKeyGetsThem() throws Exception {
     ScramCredential old = ScramCredential.of(new ScramCredential.Id("alice", null, ScramMechanism.SCRAM_SHA_512),
         new byte[16], 5_000, new byte[64]);
-    cluster.change(List.of(new MetadataRecord.FeatureLevel(MetadataLevel.FEATURE, MetadataLevel.RELEASE_0_4),
-        new MetadataRecord.ScramCredentialRecord(old)));
+    cluster.change(List.of(new MetadataRecord.ScramCredentialRecord(old)));
     assertThat(ApiServer.get(C + "users/alice").body()).contains("\"scram_mechanisms\":[\"SCRAM-SHA-512\"]")
         .doesNotContain(old.salt(), old.storedKey(), old.serverKey());
 
@@ -204,7 +203,7 @@ class SecurityApiTest {
     assertThat(ApiServer.post(C + "quotas:alter", J,
         "{\"data\":[{\"user_name\":\"<default>\",\"name\":\"request_rate\",\"value\":7}]}").statusCode())
         .isEqualTo(204);
-    assertThat(json(ApiServer.get(C + "features"), 200).at("/data/0/level").asInt()).isEqualTo(2);
+    assertThat(json(ApiServer.get(C + "features"), 200).at("/data/0/level").asInt()).isEqualTo(5);
     json(ApiServer.post(C + "features:upgrade", J, "{}"), 200);
     assertThat(cluster.changes).containsExactly(
         AlterSecurityRequest.ofQuotas(

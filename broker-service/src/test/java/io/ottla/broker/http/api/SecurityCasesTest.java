@@ -19,7 +19,6 @@ import com.nimbusds.jwt.SignedJWT;
 import io.ottla.broker.runtime.SingleBroker;
 import io.ottla.broker.security.AuditLines;
 import io.ottla.common.metadata.ConfigResource;
-import io.ottla.common.metadata.MetadataLevel;
 import io.ottla.common.metadata.MetadataRecord;
 import io.ottla.common.security.Acl;
 import io.ottla.common.security.AclOperation;
@@ -145,7 +144,6 @@ class SecurityCasesTest {
   @Test
   void groupSettingsAreListedOnlyWithDescribeConfigsAndWithoutHiddenOnes() throws Exception {
     server.reset();
-    server.cluster.change(List.of(new MetadataRecord.FeatureLevel(MetadataLevel.FEATURE, MetadataLevel.RELEASE_0_3)));
     server.cluster.change(List.of(new MetadataRecord.ConfigRecord(ConfigResource.group("g"), "a", "1"),
         new MetadataRecord.ConfigRecord(ConfigResource.group("g"), "ottla.dead.letter.owner", "2"),
         new MetadataRecord.ConfigRecord(ConfigResource.group("h"), "a", "3"),

@@ -26,7 +26,6 @@ import io.ottla.broker.security.RequestContext;
 import io.ottla.broker.transaction.TransactionFacade;
 import io.ottla.common.memory.HeldMemory;
 import io.ottla.common.metadata.ConfigResource;
-import io.ottla.common.metadata.MetadataLevel;
 import io.ottla.common.metadata.MetadataRecord;
 import io.ottla.common.metadata.PartitionState;
 import io.ottla.common.metadata.queue.QueueOwner;
@@ -101,13 +100,8 @@ class ShareGroupApisTest {
     server.reset();
     prepare(server.cluster);
     append(server.cluster, 5);
-    setLevel(MetadataLevel.RELEASE_0_3);
     server.cluster.change(List.of(new MetadataRecord.ConfigRecord(ConfigResource.CLUSTER,
         ClusterConfigs.OFFSETS_TOPIC_ID, createTopic("offsets").toString())));
-  }
-
-  private void setLevel(int level) {
-    server.cluster.change(List.of(new MetadataRecord.FeatureLevel(MetadataLevel.FEATURE, level)));
   }
 
   private UUID createTopic(String name) {
@@ -378,18 +372,7 @@ class ShareGroupApisTest {
   }
 
   @Test
-  void belowLevel4AQueueIsNotAShareGroup() throws Exception {
+  void theShareVersionIsReported() {
     assertThat(apis.features()).extracting(KafkaApi.Feature::name).containsExactly("share.version");
-    server.reset();
-    prepare(server.cluster);
-    json(http("PUT", QUEUE, "{'topic':'work'}"));
-
-    assertThat(apis.features()).isEmpty();
-    assertThat(heartbeat(0, "work").data().errorMessage()).contains("metadata.level 4", "ottla features upgrade");
-    assertThat(List.of(errors(describe()), errors(describeOffsets()), alter("work", 0, 0), deleteOffsets("work")))
-        .containsOnly(List.of(Errors.UNSUPPORTED_VERSION));
-    assertThat(list(5)).isEmpty();
-    delete();
-    assertThat(outcome(http("GET", QUEUE, ""))).isEqualTo("200");
   }
 }

@@ -60,13 +60,13 @@ class StorageApiTest {
   void reset() {
     server.reset();
     syncs.clear();
-    server.cluster.change(List.of(new MetadataRecord.FeatureLevel(MetadataLevel.FEATURE, MetadataLevel.RELEASE_0_4),
-        ClosedServer.allow("bob", AclOperation.DESCRIBE, ResourceType.CLUSTER, Acl.CLUSTER_NAME),
-        new MetadataRecord.TopicRecord(COLD, "cold"), partition(0, 1), partition(1, 2),
-        new RemoteRecord.Topic(COLD, RemoteTopic.Kind.TIERED, 1, 1, List.of(new RemoteOrigin("lost", COLD))),
-        new RemoteRecord.Log(COLD, 0, new RemoteLog(1, "m", 3, 40, 0, 7_000)),
-        new MetadataRecord.RegisterBroker(9, COLD, List.of(), List.of(), null,
-            BucketIdentity.announce(MetadataLevel.FEATURES, "s3://bucket"))));
+    server.cluster
+        .change(List.of(ClosedServer.allow("bob", AclOperation.DESCRIBE, ResourceType.CLUSTER, Acl.CLUSTER_NAME),
+            new MetadataRecord.TopicRecord(COLD, "cold"), partition(0, 1), partition(1, 2),
+            new RemoteRecord.Topic(COLD, RemoteTopic.Kind.TIERED, 1, 1, List.of(new RemoteOrigin("lost", COLD))),
+            new RemoteRecord.Log(COLD, 0, new RemoteLog(1, "m", 3, 40, 0, 7_000)),
+            new MetadataRecord.RegisterBroker(9, COLD, List.of(), List.of(), null,
+                BucketIdentity.announce(MetadataLevel.FEATURES, "s3://bucket"))));
     server.cluster.nodes.storageStatus = request -> switch (request.brokerId()) {
       case 1 -> new StatusResponse(BucketState.DENIED, List.of("Wrong keys."), 900,
           List.of(new LeaderStatus(COLD, 0, 30, 50, 600, 8_000, "No upload.")));

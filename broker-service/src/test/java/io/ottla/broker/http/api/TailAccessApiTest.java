@@ -5,7 +5,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import io.ottla.broker.records.tail.Tails;
-import io.ottla.common.metadata.MetadataLevel;
 import io.ottla.common.metadata.MetadataRecord;
 import io.ottla.common.record.Record;
 import io.ottla.common.security.AclOperation;
@@ -133,7 +132,6 @@ class TailAccessApiTest {
   @ParameterizedTest
   @CsvSource({TOPIC + "?offset=earliest", GROUP + "&offset=earliest"})
   void aTailWithoutMatchesIsChargedForItsScanAndSendsKeepAlives(String path) throws Exception {
-    server.cluster.change(List.of(new MetadataRecord.FeatureLevel(MetadataLevel.FEATURE, MetadataLevel.RELEASE_0_3)));
     setQuota("alice", 1e9); // repays the debt of an earlier test
     assertThat(open("alice", TOPIC + "?follow=false", TailType.LINES).rest()).isEmpty();
     server.cluster.log.add(new Record(0, 1, null, new byte[20_000], List.of()));

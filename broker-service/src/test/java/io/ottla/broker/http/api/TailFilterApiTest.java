@@ -6,7 +6,6 @@ import static org.awaitility.Awaitility.await;
 
 import io.ottla.broker.records.decode.DecodeFixtures;
 import io.ottla.common.memory.MemoryUse;
-import io.ottla.common.metadata.MetadataLevel;
 import io.ottla.common.metadata.MetadataRecord;
 import io.ottla.common.metadata.PartitionState;
 import io.ottla.common.record.Record;
@@ -36,7 +35,6 @@ class TailFilterApiTest {
   @BeforeEach
   void createTopic() {
     cluster = ApiServer.freshCluster();
-    cluster.change(List.of(new MetadataRecord.FeatureLevel(MetadataLevel.FEATURE, MetadataLevel.RELEASE_0_3)));
     PartitionState led = cluster.image().topic("orders").orElseThrow().partitions().getFirst();
     cluster.change(List.of(new MetadataRecord.TopicRecord(ID, "one"), new MetadataRecord.PartitionRecord(ID, 0, led)));
   }
@@ -95,13 +93,6 @@ class TailFilterApiTest {
     store("a");
     assertThat(OpenTail.ndjson(GROUP + "&follow=false" + filter("b")).rest()).isEmpty();
     assertThat(ApiServer.get("/consumers/g/offsets").body()).contains("\"offset\":6");
-  }
-
-  @Test
-  void aGroupsFilterRequiresCoordinatorsThatCompareFilters() throws Exception {
-    cluster = ApiServer.freshCluster();
-    OpenTail response = OpenTail.sse("/consumers/g/records?topics=orders" + filter("a"));
-    assertThat(response.rest()).singleElement().asString().contains("requires metadata level 4");
   }
 
   @Test

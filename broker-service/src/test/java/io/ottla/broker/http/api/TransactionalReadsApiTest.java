@@ -5,7 +5,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.ottla.broker.queue.FakeQueues;
 import io.ottla.broker.runtime.SingleBroker;
 import io.ottla.broker.runtime.TransactionWriter;
-import io.ottla.common.metadata.MetadataLevel;
 import io.ottla.common.metadata.MetadataRecord;
 import io.ottla.common.metadata.TopicImage;
 import java.net.http.HttpRequest;
@@ -48,8 +47,7 @@ class TransactionalReadsApiTest {
     TopicImage fake = cluster.image().topic("orders").orElseThrow();
     cluster.change(List.of(new MetadataRecord.RemoveTopic(fake.id())));
     cluster.change(List.of(new MetadataRecord.TopicRecord(ID, "orders"),
-        new MetadataRecord.PartitionRecord(ID, 0, fake.partitions().getFirst()),
-        new MetadataRecord.FeatureLevel(MetadataLevel.FEATURE, MetadataLevel.KAFKA_PROTOCOL)));
+        new MetadataRecord.PartitionRecord(ID, 0, fake.partitions().getFirst())));
     cluster.gateway = broker.gateway();
     cluster.queues.close();
     cluster.queues = new FakeQueues(cluster, broker.gateway(), cluster, cluster::change);

@@ -16,8 +16,6 @@ import io.ottla.broker.records.produce.Validation;
 import io.ottla.broker.records.typed.TestSubjects;
 import io.ottla.broker.runtime.SingleBroker;
 import io.ottla.common.memory.HeldMemory;
-import io.ottla.common.metadata.MetadataLevel;
-import io.ottla.common.metadata.MetadataRecord;
 import io.ottla.common.metadata.registry.SchemaType;
 import io.ottla.common.record.Header;
 import io.ottla.common.record.Murmur2;
@@ -58,13 +56,9 @@ class TypedProduceApiTest {
 
   @BeforeEach
   void start() throws Exception {
-    List<MetadataRecord> level =
-        List.of(new MetadataRecord.FeatureLevel(MetadataLevel.FEATURE, MetadataLevel.RELEASE_0_4));
     broker = new SingleBroker(root);
-    broker.change(level);
     broker.recreate(PARTITIONS);
     cluster = ApiServer.freshCluster();
-    cluster.change(level);
     cluster.producer = broker.gateway(cluster);
     register("orders-value", ORDER);
   }
@@ -347,8 +341,7 @@ class TypedProduceApiTest {
   @Test
   void aSchemaOfAnotherSubjectNeedsItsPermission() throws Exception {
     try (ClosedServer closed = new ClosedServer(Map.of())) {
-      closed.cluster.change(List.of(new MetadataRecord.FeatureLevel(MetadataLevel.FEATURE, MetadataLevel.RELEASE_0_4),
-          ClosedServer.allow("alice", AclOperation.WRITE, ResourceType.TOPIC, "orders")));
+      closed.cluster.change(List.of(ClosedServer.allow("alice", AclOperation.WRITE, ResourceType.TOPIC, "orders")));
       closed.cluster.change(TestSubjects.register(closed.cluster.image(), "secret", SchemaType.AVRO, "\"int\""));
       closed.cluster.producer = broker.gateway(closed.cluster);
       String text = json("{'records':[{'value':1}],'value_schema':") + quoted("\"long\"") + "}";

@@ -51,7 +51,7 @@ public enum ErrorResponse {
   TOO_SLOW("The body took too long to arrive.", ErrorCode.CLIENT_TOO_SLOW, "The request body could not be read."),
   CONFLICT("The cluster's current state does not allow the change (40901): the preferred leader is not in sync, "
       + "only the brokers to be removed have all records, the broker is in service, topic deletion is disabled, or "
-      + "the metadata level is too low. Or the topic is a mirror topic (40918).", ErrorCode.BROKER_IN_USE,
+      + "a node does not support the metadata level. Or the topic is a mirror topic (40918).", ErrorCode.BROKER_IN_USE,
       "Broker 103 is in service; decommission it, then stop it."),
   CONSUMER_CONFLICT("The name is in use (40902). Or the state of the consumer or its group does not allow the "
       + "request (40903): the consumer has no subscription, the partition is not assigned to it, another poll is in "
@@ -59,8 +59,8 @@ public enum ErrorResponse {
       + "`none`, or the committed offset is not the expected one.", ErrorCode.PARTITION_NOT_ASSIGNED,
       "No current assignment for partition orders-7."),
   RETRY_CONFLICT("An earlier request with this idempotency key is still in progress (40910), the request does not "
-      + "have the next sequence number of its producer session (40911), the topic is read-only (40918), or the "
-      + "cluster's metadata level is below 3 (40901).", ErrorCode.IDEMPOTENCY_KEY_IN_USE,
+      + "have the next sequence number of its producer session (40911), or the topic is read-only (40918).",
+      ErrorCode.IDEMPOTENCY_KEY_IN_USE,
       "An earlier request with this key is still in progress. Retry the request.", RETRY_AFTER,
       ResponseHeader.PRODUCER_EXPECTED_SEQ, ResponseHeader.PRODUCER_RECEIVED_SEQ, ResponseHeader.IDEMPOTENCY_WINDOW_MS),
   WRITE_TARGET_NOT_FOUND("A topic (40401), a partition (40402) or the consumer (40403) does not exist.",
@@ -68,8 +68,8 @@ public enum ErrorResponse {
   WRITE_CONFLICT(
       "The consumer does not own a partition, the group has consumers but the request names none, or the committed "
           + "offset is not the expected one (40903). Or an earlier request with this idempotency key is still in "
-          + "progress (40910), another transaction is committing the same offsets (40913), a topic is read-only "
-          + "(40918), or the cluster's metadata level is below 3 (40901).",
+          + "progress (40910), another transaction is committing the same offsets (40913), or a topic is read-only "
+          + "(40918).",
       ErrorCode.IDEMPOTENCY_KEY_IN_USE, "An earlier request with this key is still in progress. Retry the request.",
       RETRY_AFTER),
   FENCED("No ACL allows the request (40301), or the producer session has a higher epoch (40310).",
@@ -113,9 +113,8 @@ public enum ErrorResponse {
   NO_TRANSACTIONAL_ID("The transactional ID does not exist or has expired (40414).",
       ErrorCode.TRANSACTIONAL_ID_NOT_FOUND, "The transactional id does not exist or has expired."),
   QUEUE_CONFLICT(
-      "The name belongs to a consumer group or to another topic's queue (40902), a redrive has no dead-letter topic "
-          + "or a restored subscription lacks its header values (40903), or the cluster's metadata level is too low "
-          + "(40901).",
+      "The name belongs to a consumer group or to another topic's queue (40902). Or a redrive has no dead-letter "
+          + "topic, or a restored subscription lacks its header values (40903).",
       ErrorCode.QUEUE_NAME_IN_USE, "The name jobs belongs to a consumer group."),
   QUEUE_HAS_MEMBERS("The queue has share consumers (40903).", ErrorCode.NON_EMPTY_GROUP,
       "The queue jobs has share consumers, which would create it again. Stop them first."),
@@ -123,8 +122,7 @@ public enum ErrorResponse {
       ErrorCode.QUEUE_NOT_FOUND, "The queue jobs does not exist."),
   RECORD_NOT_WAITING(
       "The record is leased (40914), is settled or dead (40915), cannot be read yet (40916), or is settled and may "
-          + "have been cancelled (40917). Or a restore is not "
-          + "complete (40903), or the cluster's metadata level is below 4 (40901).",
+          + "have been cancelled (40917). Or a restore is not complete (40903).",
       ErrorCode.RECORD_LEASED, "The record at offset 42 of partition 0 in queue jobs is leased."),
   LEASE_LOST("No receipt was accepted, and the first one no longer holds its record (40912).", ErrorCode.LEASE_LOST,
       "The lease is lost: the record was released, settled or delivered again, or the queue was repositioned."),
@@ -134,16 +132,11 @@ public enum ErrorResponse {
           + "lists the allowed destinations."),
   NO_MIRROR("The mirror (40415), its topic (40401) or the partition (40402) does not exist.",
       ErrorCode.MIRROR_NOT_FOUND, "Mirror old not found."),
-  MIRROR_CONFLICT("The state of the mirror, of a topic or of the source does not allow the change (40919), or the "
-      + "cluster's metadata level is below 5 (40901).", ErrorCode.MIRROR_CONFLICT,
-      "No topic was changed. The mirror is paused."),
+  MIRROR_CONFLICT("The state of the mirror, of a topic or of the source does not allow the change (40919).",
+      ErrorCode.MIRROR_CONFLICT, "No topic was changed. The mirror is paused."),
   MIRROR_SOURCE("A value is missing or invalid (422). Or the source is unknown, unreachable or another cluster than "
       + "before, or rejects the mirror's credentials (42214).", ErrorCode.INVALID_MIRROR_SOURCE,
       "This broker has no file old.properties in mirror.sources.dir."),
-  SCHEMAS_UNSUPPORTED("The cluster's metadata level is below 3, or the schema requires level 4 (40901).",
-      ErrorCode.UNSUPPORTED_LEVEL,
-      "A topic schema requires metadata level 3, but the cluster has level 2. Upgrade all nodes, then run: ottla "
-          + "features upgrade"),
   UNUSABLE_SCHEMA("The schema does not match its meta-schema, refers to another document, has a reference cycle, or "
       + "exceeds a limit (42213).", ErrorCode.INVALID_SCHEMA,
       "The schema is not usable: it does not match its meta-schema at /minimum: string found, number expected."),
@@ -166,7 +159,7 @@ public enum ErrorResponse {
       ErrorCode.INCOMPATIBLE_SCHEMA,
       "The schema is incompatible with subject 'orders-value' at the compatibility level BACKWARD."),
   REGISTRY_INVALID("The schema (42201), the version (42202), the config (42203), the mode (42204) or the subject "
-      + "(42208) is invalid. Or the mode or the metadata level does not permit the change (42205), a schema refers to "
+      + "(42208) is invalid. Or the mode does not permit the change (42205), a schema refers to "
       + "the version (42206), the ID does not match (42207), a limit is exceeded (42209), or the request has a rule "
       + "set (42210).", ErrorCode.INVALID_REGISTRY_SCHEMA, "The field 'references' must be an array."),
   THROTTLED("A quota is exceeded or too many authentications have failed (42901), the broker receives more "

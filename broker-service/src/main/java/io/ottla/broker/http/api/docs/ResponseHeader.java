@@ -16,8 +16,7 @@ public enum ResponseHeader {
       + "watermark."),
   LOG_START_OFFSET("int64", true, "The first offset that is still in the log."),
   TOPIC_ID("uuid", true, "The topic's ID. A topic that is deleted and re-created has a new ID and its own offsets."),
-  METADATA_LEVEL("int32", false, "The cluster's metadata level. At level 3 or higher, every broker honors the header "
-      + "`Idempotency-Key`."),
+  METADATA_LEVEL("int32", false, "The cluster's metadata level."),
   TYPED_PARTS("", false, "For a typed topic: `key`, `value` or `key,value`, the parts of a record that must have a "
       + "registered schema."),
   CONSUMER_WARNING("", false, "A part of the request has no effect or matches nothing yet, or the session expired."),
@@ -25,14 +24,12 @@ public enum ResponseHeader {
       + "`orders-0;from=2;to=10`, separated by commas."),
   OFFSET_SKIP("", false, "The offsets without records that this poll has passed after the last record of a partition, "
       + "such as `orders-0;from=9;to=10`. A client that commits explicit offsets can commit `to`."),
-  POLL_ID("", false, "Identifies this response, for the parameter `last_poll_id` of the next poll. Absent while a "
-      + "broker of an earlier release coordinates the group."),
+  POLL_ID("", false, "Identifies this response, for the parameter `last_poll_id` of the next poll."),
   GROUP_GENERATION("int64", true, "The version of the consumer's assignment. It increases with every change."),
   WARNING("", false, "One for each option or setting that has no effect, and for each likely mistake."),
   IDEMPOTENCY_REPLAYED("", false, "`true` if an earlier request wrote the records and this request wrote nothing."),
   IDEMPOTENCY_WINDOW_MS("int64", false, "With an `Idempotency-Key`: the milliseconds for which keys are currently "
-      + "remembered. A retry of an older request may be written again. 0 if the window is not known, as below "
-      + "metadata level 4."),
+      + "remembered. A retry of an older request may be written again. 0 if the window is not known."),
   PRODUCER_EPOCH("int64", false, "In a producer session: the current epoch."),
   PRODUCER_SEQ("int64", false, "In a producer session: the request's sequence number, or the last one with 204."),
   PRODUCER_EXPECTED_SEQ("int64", false, "The sequence number that the partition expects from the session."),

@@ -12,7 +12,6 @@ import io.ottla.broker.group.core.GroupDescription.MemberDescription;
 import io.ottla.broker.group.core.Subscription;
 import io.ottla.broker.http.api.BaseUrl;
 import io.ottla.broker.http.api.ClientListener;
-import io.ottla.broker.http.api.EmbeddedFormat;
 import io.ottla.broker.http.api.MediaTypes;
 import io.ottla.broker.http.api.UnknownNames;
 import io.ottla.broker.http.api.Warnings;
@@ -28,7 +27,6 @@ import io.ottla.broker.security.RequestContext;
 import io.ottla.common.config.NodeConfig;
 import io.ottla.common.error.ErrorCode;
 import io.ottla.common.error.OttlaException;
-import io.ottla.common.metadata.MetadataLevel;
 import io.swagger.v3.oas.annotations.Operation;
 import io.swagger.v3.oas.annotations.media.ExampleObject;
 import io.swagger.v3.oas.annotations.media.Schema;
@@ -89,10 +87,6 @@ public final class ConsumersController {
     ConsumerCreation creation = body.creation(listener);
     ConsumerSettings settings = creation.settings(config.offsetReset(),
         new ConfigAdmin(adminFacade.forClient(context)).consumerTimeouts(config.groups()));
-    EmbeddedFormat format = EmbeddedFormat.valueOf(settings.format());
-    if (format.usesRegistry()) { // the format is stored with the member, and any broker may serve its polls
-      adminFacade.forClient(context).requireLevel(MetadataLevel.RELEASE_0_3, "The format " + format.shortName());
-    }
     String name = Objects.requireNonNullElseGet(creation.name(), () -> "consumer-" + UUID.randomUUID());
     if ((group + name).chars().anyMatch(Character::isISOControl)) {
       throw ErrorCode.INVALID_GROUP_ID.exception("Group and consumer names must not contain control characters.");

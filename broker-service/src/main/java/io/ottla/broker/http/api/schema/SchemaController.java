@@ -70,7 +70,7 @@ public final class SchemaController {
       useReturnTypeSchema = true)
   @ApiResponse(responseCode = "201", description = "The topic had no schema before.", useReturnTypeSchema = true)
   @ApiDoc(example = "{'type':'object','required':['amount']}",
-      errors = {ErrorResponse.SCHEMAS_UNSUPPORTED, ErrorResponse.UNUSABLE_SCHEMA})
+      errors = ErrorResponse.UNUSABLE_SCHEMA)
   @PutMapping(produces = MediaTypes.JSON)
   ResponseEntity<SchemaVersion> set(SchemaAdmin schemas, @PathVariable String topic, HttpServletRequest request)
       throws IOException {
@@ -89,7 +89,6 @@ public final class SchemaController {
 
   @Operation(operationId = "deleteSchema", tags = "Settings", summary = "Delete a topic's JSON Schema")
   @ApiResponse(responseCode = "204", description = "The topic has no schema, and accepts any value.")
-  @ApiDoc(errors = ErrorResponse.SCHEMAS_UNSUPPORTED)
   @DeleteMapping
   ResponseEntity<Void> delete(SchemaAdmin schemas, @PathVariable String topic, HttpServletRequest request) {
     admit(request);

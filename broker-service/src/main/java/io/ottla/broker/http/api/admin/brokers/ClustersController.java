@@ -79,8 +79,8 @@ public final class ClustersController {
 
   @ApiDoc(example = """
       {'kind':'KafkaFeature','metadata':{'self':'/features','resource_name':'/feature=metadata.level'},
-      'cluster_id':'c1','name':'metadata.level','level':5,'newest_level':5,'nodes':[{'node_id':101,'role':'broker',
-      'min_level':1,'max_level':5}]}""")
+      'cluster_id':'c1','name':'metadata.level','level':6,'newest_level':6,'nodes':[{'node_id':101,'role':'broker',
+      'min_level':1,'max_level':6}]}""")
   record FeatureResource(String kind, Metadata metadata, String clusterId, String name, int level,
       @Schema(description = "The highest level of all nodes in common; 0 if a controller is down.") int newestLevel,
       List<FeatureNode> nodes) {}

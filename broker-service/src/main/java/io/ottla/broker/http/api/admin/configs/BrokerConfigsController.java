@@ -53,7 +53,7 @@ public final class BrokerConfigsController {
   }
 
   @Operation(operationId = "setClusterConfig", summary = "Change a cluster-wide setting",
-      description = "Settings with `is_read_only` are permanent, or need a higher metadata level.")
+      description = "Settings with `is_read_only` are permanent.")
   @ApiResponse(responseCode = "204", description = "The setting was changed.")
   @ApiDoc(example = "{'value':'1073741824'}")
   @PutMapping("/broker-configs/{name}")

@@ -36,7 +36,7 @@ public final class GroupConfigsController {
   }
 
   @Operation(operationId = "alterGroupConfigs", summary = "Change several settings of a group",
-      description = "Applies all changes or none. The group does not have to exist. Requires metadata level 4.")
+      description = "Applies all changes or none. The group does not have to exist.")
   @ApiResponse(responseCode = "204", description = "The settings were changed, or with `validate_only` could be.")
   @ApiDoc(example = "{'data':[{'name':'consumer.session.timeout.ms','value':60000}]}")
   @PostMapping("/consumer-groups/{group}/configs:alter")

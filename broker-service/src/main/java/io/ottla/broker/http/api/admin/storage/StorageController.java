@@ -108,9 +108,8 @@ public final class StorageController {
       @Schema(description = "Whether a broker has `remote.storage.url`.") boolean isEnabled,
       @Schema(description = "Differences between the brokers' values of that setting.") List<String> problems,
       @Schema(description = "Null if no checkpoint is known.") @Nullable Long checkpointAgeMs,
-      @Schema(description = """
-          The age of the group offsets and queue positions that a restore would use. Null if it is unknown, as below \
-          metadata level 5.""") @Nullable Long positionsAgeMs,
+      @Schema(description = "The age of the group offsets and queue positions that a restore would use. Null if it is "
+          + "unknown.") @Nullable Long positionsAgeMs,
       @Schema(description = """
           A partition whose upload newer positions await. Null if there is none, or if the client may not describe \
           its topic.""") @Nullable String positionsHeldBy,

@@ -184,7 +184,7 @@ public final class TailRequests implements TailOpener {
     if (filter == null) {
       return null;
     }
-    response.setHeader("Filter-Applied", "true"); // a broker of an earlier version ignores the parameter
+    response.setHeader("Filter-Applied", "true");
     // The scanned bytes count as part of the response, so that the quota also limits a tail without matches.
     return new TailFilter(filter, decodings.forReader(context.caller(), query.tested()), body::addExtraBytes);
   }

@@ -33,8 +33,7 @@ import org.jspecify.annotations.Nullable;
 /** Produces records to one topic and reports the result of each record. Calls block. This class is thread-safe. */
 final class DocumentProducer {
   private static final Set<ErrorCode> KEY_ERRORS =
-      Set.of(ErrorCode.IDEMPOTENCY_KEY_REUSED, ErrorCode.IDEMPOTENCY_KEY_IN_USE, ErrorCode.TOO_MANY_KEYS,
-          ErrorCode.UNSUPPORTED_LEVEL);
+      Set.of(ErrorCode.IDEMPOTENCY_KEY_REUSED, ErrorCode.IDEMPOTENCY_KEY_IN_USE, ErrorCode.TOO_MANY_KEYS);
 
   private final RecordGateway records;
   private final SchemaOptions schemas;
