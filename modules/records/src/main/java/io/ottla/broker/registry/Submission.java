@@ -42,12 +42,8 @@ public record Submission(SchemaContent content, @Nullable Boolean normalize, @Nu
    * @param byDefault the cluster's rule for a text that is neither copied nor normalized
    */
   PathRule pathRule(PathRule byDefault) {
-    if (origin != null) {
+    if (origin != null || id != null) {
       return origin == Origin.OTTLA ? PathRule.STORED : PathRule.DECLARED;
-    }
-    if (id != null) {
-      // The CLI of version 0.3 restores with force and without an origin. Confluent's API has neither.
-      return force ? PathRule.STORED : PathRule.DECLARED;
     }
     // The subject's config is irrelevant, because a serializer knows only its own setting.
     return Boolean.TRUE.equals(normalize) ? PathRule.DECLARED_WITHOUT_ENTRIES : byDefault;

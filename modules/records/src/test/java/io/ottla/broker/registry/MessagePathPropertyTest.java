@@ -158,7 +158,6 @@ class MessagePathPropertyTest {
     StoredSchema restored = target.copy(stored.id(), stored.text(), Origin.OTTLA);
     assertThat(restored.text()).isEqualTo(stored.text());
     assertBrokerAndPythonRead(target.parsed(restored), paths);
-    assertThat(target.copy(99, stored.text(), null).text()).as("with the CLI of 0.3").isEqualTo(stored.text());
   }
 
   private static void assertAllRead(RegistryFixture registry, StoredSchema stored, Map<String, List<Integer>> paths)
@@ -166,6 +165,8 @@ class MessagePathPropertyTest {
     assertThat(javaPaths(stored.text(), false)).as(stored.text()).isEqualTo(paths);
     assertBrokerAndPythonRead(registry.parsed(stored), paths);
     assertFetchedFormsAreFound(registry, stored);
+    RegistryFixture target = new RegistryFixture();
+    assertBrokerAndPythonRead(target.parsed(target.copy(99, stored.text(), null)), paths);
   }
 
   private static void assertBrokerAndPythonRead(ParsedSchema schema, Map<String, List<Integer>> paths)

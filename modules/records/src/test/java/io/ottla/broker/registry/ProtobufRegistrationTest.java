@@ -83,11 +83,12 @@ class ProtobufRegistrationTest {
     assertThatThrownBy(() -> registry.copy(1, EVENT, Origin.OTTLA)).hasMessageContaining("belongs to another schema");
   }
 
-  @Test
-  void anImportThroughConfluentsApiCountsDeclaredMessages() {
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void anImportWithoutAnOriginCountsDeclaredMessages(boolean force) {
     registry.admin.setMode(null, RegistryMode.IMPORT, false);
 
-    assertThat(decode(registry.register(new Submission(protobuf(EVENT, false).content(), null, 5, 1, null, false)), 0))
+    assertThat(decode(registry.register(new Submission(protobuf(EVENT, false).content(), null, 5, 1, null, force)), 0))
         .isEqualTo(PAID);
   }
 

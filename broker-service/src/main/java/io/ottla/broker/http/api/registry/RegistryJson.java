@@ -48,7 +48,7 @@ final class RegistryJson {
       @Schema(description = "The version of an import.") Integer version,
       @Schema(description = "The GUID of an import.") UUID guid,
       @Schema(description = "The kind of registry that an import copies, which determines Protobuf's message paths. "
-          + "The default is `OTTLA` with `force`, and otherwise `OTHER`.") Submission.Origin origin) {}
+          + "The default is `OTHER`.") Submission.Origin origin) {}
 
   record RegistryReference(
       @Schema(description = "An Avro full name, a Protobuf import path or a `$ref` URL.") String name,
