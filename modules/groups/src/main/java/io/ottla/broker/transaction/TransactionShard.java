@@ -158,12 +158,8 @@ final class TransactionShard implements Coordinator, StateStore.Listener<Transac
           core.clients().end(end.id(), end.producer(), end.commit(), end.newEpoch(), origin, now);
       case TransactionCall.BeginWrite begin ->
           core.writes().begin(begin.id(), begin.user(), begin.write(), begin.timeoutMs(), begin.participants(), now);
-      case TransactionCall.EndWrite end -> {
-        if (end.producerRejected()) {
-          services.producerIds().rejected(end.producer().id());
-        }
-        yield core.writes().end(end.id(), end.producer(), end.result(), end.producerRejected(), now);
-      }
+      case TransactionCall.EndWrite end ->
+          core.writes().end(end.id(), end.producer(), end.result(), end.producerRejected(), now);
       case TransactionCall.Abort abort -> core.abort(abort.id(), now);
       case TransactionCall.Describe describe -> confirmIf(core, describe.confirmed(), core.describe(describe.id()));
       case TransactionCall.ListAll list -> list(core, list).map(TransactionCall.Listing::new);

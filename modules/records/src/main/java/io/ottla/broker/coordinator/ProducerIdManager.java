@@ -36,7 +36,6 @@ public final class ProducerIdManager implements ProducerIdSource {
 
   private final ReentrantLock lock = new ReentrantLock();
   private final Condition responded = lock.newCondition();
-  private long blockStart = Long.MAX_VALUE;
   private long next;
   private long end;
   /** The start of the prefetched block. There is no such block if this equals {@code spareEnd}. */
@@ -60,7 +59,6 @@ public final class ProducerIdManager implements ProducerIdSource {
       while (true) {
         prefetchIfLow();
         if (next == end) {
-          blockStart = spareFrom < spareEnd ? spareFrom : Long.MAX_VALUE;
           next = spareFrom;
           end = spareEnd;
           spareFrom = spareEnd;
@@ -78,24 +76,6 @@ public final class ProducerIdManager implements ProducerIdSource {
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
       return OptionalLong.empty();
-    } finally {
-      lock.unlock();
-    }
-  }
-
-  /**
-   * Discards the current and the prefetched block if the id is from the current block. The ids of a new block are
-   * higher than every id that any broker has used.
-   */
-  @Override
-  public void rejected(long id) {
-    lock.lock();
-    try {
-      if (id >= blockStart) {
-        blockStart = Long.MAX_VALUE;
-        next = end;
-        spareFrom = spareEnd;
-      }
     } finally {
       lock.unlock();
     }

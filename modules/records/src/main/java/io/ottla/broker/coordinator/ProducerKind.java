@@ -19,20 +19,12 @@ public enum ProducerKind {
 
   /** Returns a source that skips the ids of the other kind. */
   public ProducerIdSource idsFrom(ProducerIdSource all) {
-    return new ProducerIdSource() {
-      @Override
-      public OptionalLong next() {
-        OptionalLong id = all.next();
-        while (id.isPresent() && of(id.getAsLong()) != ProducerKind.this) {
-          id = all.next();
-        }
-        return id;
+    return () -> {
+      OptionalLong id = all.next();
+      while (id.isPresent() && of(id.getAsLong()) != this) {
+        id = all.next();
       }
-
-      @Override
-      public void rejected(long id) {
-        all.rejected(id);
-      }
+      return id;
     };
   }
 }

@@ -65,20 +65,6 @@ class ProducerIdManagerTest {
   }
 
   @Test
-  void aRejectedIdOfTheCurrentBlockCausesOneRequestForANewBlock() {
-    assertThat(ids.next()).hasValue(3_000);
-    nextBlock.set(90_000);
-    ids.rejected(17);
-    assertThat(ids.next()).as("an id of an earlier block says nothing about this one").hasValue(3_001);
-
-    ids.rejected(3_000);
-    await().until(() -> ids.next().orElse(-1) >= 90_000);
-    ids.rejected(3_001);
-    assertThat(ids.next().orElseThrow()).isBetween(90_001L, 90_999L);
-    assertThat(requests).hasSize(2);
-  }
-
-  @Test
   void theNextBlockIsPrefetched() {
     assertThat(ids.next()).hasValue(3_000);
     for (int i = 0; i < 600; i++) {

@@ -85,7 +85,7 @@ public final class AtomicWrites {
    * Decides a write. A repeated request gets the same result.
    *
    * @param result the text to return to retries, or null to abort
-   * @param producerRejected whether a partition has rejected the producer id because it has evicted a higher one
+   * @param producerRejected whether a partition has rejected the producer, whose id is then not used again
    */
   public CoordinatorResult<Boolean> end(String id, Producer producer, @Nullable String result, boolean producerRejected,
       Now now) {
