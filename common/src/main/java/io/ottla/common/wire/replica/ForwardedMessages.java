@@ -21,9 +21,8 @@ public final class ForwardedMessages {
    * @param acks 0, 1 or -1 (all)
    * @param timeoutMs how long the leader may wait for acknowledgements
    * @param clients the clients that produced the records, so that the leader can authorize the write again; null if no
-   *     authorization is needed, or if an older broker sent the request
-   * @param transactionalId the id of the atomic write that the batches belong to, or null. An older leader ignores it
-   *     and appends the batches without a verification.
+   *     authorization is needed
+   * @param transactionalId the id of the atomic write that the batches belong to, or null
    */
   public record ForwardAppendRequest(String clusterId, int fromBroker, int acks, int timeoutMs,
       List<ForwardAppendRequest.Item> items,

@@ -3,7 +3,6 @@ package io.ottla.broker.records.produce;
 import io.ottla.common.error.ErrorCode;
 import io.ottla.common.error.OttlaException;
 import io.ottla.common.metadata.MetadataImage;
-import io.ottla.common.metadata.MetadataLevel;
 import io.ottla.common.metadata.TopicImage;
 import io.ottla.common.metadata.settings.TopicSettings;
 import io.ottla.common.record.Compression;
@@ -40,14 +39,6 @@ public record ProduceRules(long imageIndex, int maxBatchBytes, boolean compacted
     if (image.isInternal(topic)) {
       throw ErrorCode.INVALID_REQUEST
           .exception("Topic " + topic.name() + " is internal: only the cluster writes to it.");
-    }
-  }
-
-  /** Rejects a request that uses these features if the cluster's metadata level does not support them. */
-  public static void requireKafkaLevel(String features, MetadataImage image) {
-    if (image.level() < MetadataLevel.KAFKA_PROTOCOL) {
-      throw ErrorCode.UNSUPPORTED_LEVEL.exception(features + " require metadata level " + MetadataLevel.KAFKA_PROTOCOL
-          + ", but the cluster has level " + image.level() + ". Upgrade all nodes, then run: ottla features upgrade");
     }
   }
 
