@@ -13,8 +13,6 @@ import io.ottla.broker.group.core.Topics;
 import io.ottla.common.error.OttlaException;
 import io.ottla.common.metadata.MetadataDelta;
 import io.ottla.common.metadata.MetadataImage;
-import io.ottla.common.metadata.MetadataLevel;
-import io.ottla.common.metadata.MetadataRecord;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.LongAdder;
@@ -27,9 +25,6 @@ import org.jspecify.annotations.Nullable;
  * GroupCoordinators}, so that a simulation can supply the topics and a state machine with an injected bug.
  */
 public final class SimGroupRuntime {
-  private static final MetadataImage LEVEL = MetadataDelta.apply(MetadataImage.EMPTY, 1, 1,
-      List.of(new MetadataRecord.FeatureLevel(MetadataLevel.FEATURE, MetadataLevel.RELEASE_0_4)));
-
   private final CoordinatorRuntime<GroupShard> runtime;
   private KnownTopics known = KnownTopics.none((_, _, _) -> true);
   private @Nullable GroupShard shard;
@@ -57,7 +52,7 @@ public final class SimGroupRuntime {
   /** Passes on a version of the topics, counted from 0, and runs a round as a broker does after a metadata change. */
   public void onTopics(Topics topics, int version) {
     if (known.image().index() != metadataIndex(version)) {
-      known = new KnownTopics(MetadataDelta.apply(LEVEL, metadataIndex(version), 1, List.of()), topics,
+      known = new KnownTopics(MetadataDelta.apply(MetadataImage.EMPTY, metadataIndex(version), 1, List.of()), topics,
           known.authorizer());
     }
     round();

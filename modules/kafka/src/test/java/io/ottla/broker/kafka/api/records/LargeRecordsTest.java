@@ -102,7 +102,7 @@ class LargeRecordsTest {
 
   @Test
   void theLeaderDoesNotCompressALargeBatch() {
-    // The limits below metadata level 4.
+    // With these limits, a compressed copy of the batch would be unreadable.
     broker.configure("t", 100, new AppendLimits(LIMIT, AppendLimits.DEFAULT.times(), true, Expansion.USUAL_BYTES),
         Compression.LZ4);
     assertThat(produce(batch(Compression.NONE, "b", LARGE))).isEqualTo(Errors.NONE);
