@@ -109,7 +109,7 @@ final class BrokerServices {
     new AppliedEndpoint(catalog).addTo(node.server());
     HeartbeatLoop beat = new HeartbeatLoop(session, controllers, time, config.broker().heartbeatMs(),
         () -> catalog.image().index(), manager.metadata()::isReconciled, manager::storageReport,
-        () -> DiskReporter.report(manager, catalog.image()), onFailure);
+        () -> DiskReporter.report(manager), onFailure);
     heartbeats = beat;
     probes = new LatencyProbes(node, logDirs,
         () -> manager.metadata().isReconciled() ? manager.metadata().image() : MetadataImage.EMPTY);

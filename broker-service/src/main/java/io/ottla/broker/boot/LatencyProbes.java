@@ -33,7 +33,7 @@ final class LatencyProbes implements AutoCloseable {
   private final Thread thread;
   private volatile boolean closed;
 
-  /** @param image supplies empty metadata while the broker replays old entries, whose addresses may be obsolete */
+  /** @param image supplies empty metadata until the broker has opened its replicas */
   LatencyProbes(NodeResources node, List<LogDir> dirs, Supplier<MetadataImage> image) {
     this.peers = node.peers();
     boolean flushes = node.config().broker().durability().flushesBeforeAck();

@@ -99,8 +99,7 @@ public final class SteppedBroker {
     this.fetchers = new Fetchers(new FetchServices(clock, session, fetching, (leader, request, timeout) -> {
       throw new IllegalStateException("fetches are carried by whoever takes the turns");
     }, leader -> Optional.empty(), new AtomicLong(), parts.fatal(), MemoryBudget.unlimited(), EventLoop.NONE,
-        BrokerThrottle.receiving(session.brokerId(), () -> manager().metadata().image(), clock)),
-        () -> manager().metadata().image().level(), loop -> {});
+        BrokerThrottle.receiving(session.brokerId(), () -> manager().metadata().image(), clock)), loop -> {});
     Purgatory purgatory = new Purgatory() {
       @Override
       public Future<?> after(long delayMs, Runnable expire) {

@@ -17,9 +17,8 @@ import org.jspecify.annotations.Nullable;
  * @param partitions the follower's fetch positions; within a session, only the partitions that the follower has not
  *     requested again since they last appeared in a response
  * @param session the fetch session, or null if the leader should keep no state for this request
- * @param copyBytes how many bytes of throttled records the follower accepts in the response, or null for none; from
- *     metadata level 4
- * @param declinesConsumers whether the leader must not redirect consumers to the follower; older leaders ignore it
+ * @param copyBytes how many bytes of throttled records the follower accepts in the response, or null for none
+ * @param declinesConsumers whether the leader must not redirect consumers to the follower
  */
 public record FetchRequest(String clusterId, int brokerId, long brokerEpoch, long requestSeq, int maxWaitMs,
     int minBytes,
@@ -50,7 +49,7 @@ public record FetchRequest(String clusterId, int brokerId, long brokerEpoch, lon
    * @param round 0 for the first request, which lists all partitions; {@link #HURRY} for an out-of-band request, which
    *     signals that the follower has more to fetch, so the leader must complete the pending request immediately
    * @param fetcher the number of the follower's fetcher, each of which has its own session. Odd numbers fetch the
-   *     replicas outside the ISR. Always 0 below metadata level 5.
+   *     replicas outside the ISR.
    */
   public record Session(long id, int round, @JsonInclude(JsonInclude.Include.NON_DEFAULT) int fetcher) {
     /** The {@code round} of an out-of-band request that makes the leader respond to the delayed fetch immediately. */
@@ -98,13 +97,13 @@ public record FetchRequest(String clusterId, int brokerId, long brokerEpoch, lon
    * @param lastFetchedEpoch the leader epoch of the follower's last record, or -1 for a new log
    * @param durableOffset the offset up to which the follower has flushed its log
    * @param knownHighWatermark the follower's high watermark; the leader responds early if its own is higher
-   * @param knownRemovalHorizon the leader's removal horizon as the follower knows it, or null if the follower's version
-   *     has none
-   * @param producers the page of producer state to return instead of records, or null; from metadata level 4
+   * @param knownRemovalHorizon the leader's removal horizon as the follower knows it, or null if the response
+   *     should omit it
+   * @param producers the page of producer state to return instead of records, or null
    * @param hasReaders whether consumers read from the follower, so that the leader must report a new high watermark
-   *     immediately; older leaders ignore it
+   *     immediately
    * @param copyEnd for a replica that is being added or rebuilt, the offset at which its throttled copy ends, or -1 if
-   *     no leader has assigned that offset yet; otherwise null. From metadata level 4.
+   *     no leader has assigned that offset yet; otherwise null.
    */
   public record Partition(UUID topicId, int partition, UUID replicaIncarnation, int currentLeaderEpoch,
       long fetchOffset, int lastFetchedEpoch, long durableOffset, long knownHighWatermark, long logStartOffset,
@@ -129,7 +128,7 @@ public record FetchRequest(String clusterId, int brokerId, long brokerEpoch, lon
           knownHighWatermark, logStartOffset, maxBytes, knownRemovalHorizon, null);
     }
 
-    /** Creates the position of a follower whose version has no removal horizon. */
+    /** Creates the position of a follower that requests no removal horizon. */
     public Partition(UUID topicId, int partition, UUID replicaIncarnation, int currentLeaderEpoch, long fetchOffset,
         int lastFetchedEpoch, long durableOffset, long knownHighWatermark, long logStartOffset, int maxBytes) {
       this(topicId, partition, replicaIncarnation, currentLeaderEpoch, fetchOffset, lastFetchedEpoch, durableOffset,

@@ -81,11 +81,6 @@ public final class BrokerSession {
     return clusterId;
   }
 
-  /** Returns the metadata level in the newest metadata that this broker has. */
-  public int metadataLevel() {
-    return catalog.image().level();
-  }
-
   /**
    * Returns whether the broker may act on an image. An image without this process's registration may be outdated, and
    * this version cannot serve a cluster below the level of the last release.

@@ -3,7 +3,6 @@ package io.ottla.broker.lifecycle;
 import io.ottla.common.metadata.BrokerRegistration;
 import io.ottla.common.metadata.Degradation;
 import io.ottla.common.metadata.MetadataImage;
-import io.ottla.common.metadata.MetadataLevel;
 import io.ottla.common.time.MonotonicClock;
 import io.ottla.common.wire.broker.LatencyReport;
 import java.util.ArrayDeque;
@@ -56,10 +55,14 @@ public final class LatencyMonitor {
     flushes.forEach((path, flush) -> disks.put(path, new Probe(flush, clock)));
   }
 
-  /** Starts the probes that are due. Must be called every {@link #TICK_MS}, because a late call counts as a pause. */
+  /**
+   * Starts the probes that are due. Must be called every {@link #TICK_MS}, because a late call counts as a pause.
+   *
+   * @param image empty while the broker starts, in which case nothing is probed
+   */
   public void tick(MetadataImage image) {
     recordPause();
-    if (image.level() < MetadataLevel.RELEASE_0_4) {
+    if (image.index() == 0) {
       return;
     }
     if (image.index() != seen.index()) {

@@ -42,7 +42,7 @@ public final class CleanerPoint {
     List<String> lines = ChecksummedText.decode(KIND, directory.readCheckpoint(FILE));
     if (lines != null) {
       long[] values = lines.stream().mapToLong(Long::parseLong).toArray();
-      point.state = values.length < LINES ? new State(values[0], 0, 0, PendingRemovals.NONE.withOldMarkers())
+      point.state = values.length < LINES ? new State(values[0], 0, 0, new PendingRemovals(-1, -1, -1, null, -1, true))
           : new State(values[0], values[1], values[2],
               new PendingRemovals(values[3], values[4], values[5], null, -1, values.length > LINES && values[6] == 1));
       point.changeLater(point.state.upTo(logEndOffset));

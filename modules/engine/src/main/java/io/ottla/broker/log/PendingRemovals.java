@@ -12,8 +12,8 @@ import org.jspecify.annotations.Nullable;
  * @param producerId the last producer for which a header or marker was retained, or -1
  * @param guard the last request marker that was retained without its records, or null
  * @param guardOffset the base offset of that request marker's batch
- * @param oldMarkers whether the log may have transaction markers that were retained only because the version or the
- *     metadata level did not permit their removal
+ * @param oldMarkers whether the log was last compacted by an earlier release, or at an earlier metadata level, that
+ *     retained all transaction markers
  */
 public record PendingRemovals(long expiryMs, long expiryOffset, long producerId, @Nullable WriteGuard guard,
     long guardOffset, boolean oldMarkers) {
@@ -30,9 +30,5 @@ public record PendingRemovals(long expiryMs, long expiryOffset, long producerId,
 
   public PendingRemovals withGuard(WriteGuard last, long offset) {
     return new PendingRemovals(expiryMs, expiryOffset, producerId, last, offset, oldMarkers);
-  }
-
-  public PendingRemovals withOldMarkers() {
-    return new PendingRemovals(expiryMs, expiryOffset, producerId, guard, guardOffset, true);
   }
 }

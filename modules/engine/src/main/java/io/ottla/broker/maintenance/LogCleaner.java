@@ -17,7 +17,6 @@ import io.ottla.common.error.OttlaException;
 import io.ottla.common.id.TopicIdPartition;
 import io.ottla.common.memory.MemoryBudget;
 import io.ottla.common.memory.MemoryUse;
-import io.ottla.common.metadata.MetadataLevel;
 import io.ottla.common.random.RandomSource;
 import io.ottla.common.random.SecureRandomSource;
 import io.ottla.common.record.RecordMemory;
@@ -35,7 +34,6 @@ import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.LongAdder;
 import java.util.function.Function;
-import java.util.function.IntSupplier;
 import java.util.function.Supplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -78,17 +76,14 @@ public final class LogCleaner implements AutoCloseable {
     private final RecordMemory records;
     private final long maxBytes;
     private final LeakyBucket throttle;
-    private final IntSupplier metadataLevel;
     private final RetentionHolds holds;
 
-    public Shared(CleanerSettings settings, HeapAccount memory, MemoryBudget requests, IntSupplier metadataLevel,
-        RetentionHolds holds) {
+    public Shared(CleanerSettings settings, HeapAccount memory, MemoryBudget requests, RetentionHolds holds) {
       this.settings = settings;
       this.memory = memory;
       this.records = LargeBatchMemory.of(requests, MemoryUse.REPLICATION);
       this.maxBytes = Objects.requireNonNullElse(settings.dedupeBufferBytes(), memory.maximum());
       this.throttle = new LeakyBucket(Objects.requireNonNullElse(settings.maxBytesPerSecond(), Double.MAX_VALUE));
-      this.metadataLevel = metadataLevel;
       this.holds = holds;
       if (maxBytes > memory.maximum()) {
         LOG.warn("event=dedupe_buffer_capped configured={} effective={} remedy=\"raise the heap, or lower "
@@ -109,11 +104,6 @@ public final class LogCleaner implements AutoCloseable {
             + "log.cleaner.threads\"", settings.threads(), threads);
       }
       return threads;
-    }
-
-    /** Returns whether every replica resets its log if it has missed the removal of a tombstone or marker. */
-    private boolean replicasDetectRemovals() {
-      return metadataLevel.getAsInt() >= MetadataLevel.RELEASE_0_3;
     }
   }
 
@@ -198,8 +188,7 @@ public final class LogCleaner implements AutoCloseable {
   }
 
   private void advanceRemovalHorizon(LocalReplica replica) {
-    long absenceMs = shared.replicasDetectRemovals() ? shared.settings.absentReplicaTimeoutMs() : Long.MAX_VALUE;
-    replica.maintain(WORK, () -> replica.advanceRemovalHorizon(absenceMs));
+    replica.maintain(WORK, () -> replica.advanceRemovalHorizon(shared.settings.absentReplicaTimeoutMs()));
   }
 
   private void check(LocalReplica replica, Hold hold) {
@@ -213,7 +202,7 @@ public final class LogCleaner implements AutoCloseable {
   }
 
   private CleaningStatus status(LocalReplica replica, long end) {
-    return CleaningStatus.of(replica.log(), end, clock.now().earliestMs(), shared.replicasDetectRemovals());
+    return CleaningStatus.of(replica.log(), end, clock.now().earliestMs());
   }
 
   /** Runs one compaction pass. Copies records outside the replica's lock, and takes the lock to swap in segments. */
@@ -232,8 +221,8 @@ public final class LogCleaner implements AutoCloseable {
         Cleaning.rollIfOverdue(log, Math.min(highWatermark, end), now.earliestMs());
         return true;
       });
-      CleaningLimits limits = new CleaningLimits(shared.memory, shared.maxBytes, random.nextLong(),
-          shared.replicasDetectRemovals(), this::throttle, this::reserve);
+      CleaningLimits limits =
+          new CleaningLimits(shared.memory, shared.maxBytes, random.nextLong(), this::throttle, this::reserve);
       Cleaning.begin(log, Math.min(replica.highWatermark(), end), now, limits).ifPresent(cleaning -> {
         try (cleaning) {
           clean(replica, cleaning);

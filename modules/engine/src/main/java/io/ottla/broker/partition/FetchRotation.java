@@ -6,7 +6,7 @@ import java.util.concurrent.ConcurrentHashMap;
 
 /**
  * One partition's position in the round-robin by which a leader fills its followers' fetch responses, as in KIP-74. The
- * leader keeps the order, so it outlasts fetch sessions and applies to followers of any version. Thread-safe.
+ * leader keeps the order, so it outlasts fetch sessions. Thread-safe.
  */
 public final class FetchRotation {
   private final Map<Integer, Long> lastServed = new ConcurrentHashMap<>();

@@ -33,7 +33,7 @@ public sealed interface GuardedOutcome {
   record OffsetMismatch(long endOffset) implements GuardedOutcome {}
 
   /**
-   * Any other outcome, with the partition's window at the time of the response. Used from metadata level 4.
+   * Any other outcome, with the partition's window at the time of the response.
    *
    * @param windowMs the partition knows every idempotency key that was received less than this long ago
    */

@@ -8,7 +8,6 @@ import io.ottla.common.error.OttlaException;
 import io.ottla.common.id.TopicIdPartition;
 import io.ottla.common.metadata.KeyFence;
 import io.ottla.common.metadata.MetadataImage;
-import io.ottla.common.metadata.MetadataLevel;
 import io.ottla.common.metadata.TopicImage;
 import io.ottla.common.record.BatchFormat;
 import io.ottla.common.record.BatchValidator;
@@ -156,12 +155,10 @@ public final class GuardedPartition {
     }
   }
 
-  /** Returns the topic's partition count. Requests arrive only at level 3, so a lower level means stale metadata. */
   private int partitionCount(MetadataImage image) {
     TopicImage topic = image.topic(replica.id().topicId()).orElse(null);
-    if (topic == null || image.level() < MetadataLevel.KAFKA_PROTOCOL) {
-      throw new OttlaException(ErrorCode.LEADER_NOT_AVAILABLE, "the leader's metadata does not contain the topic or "
-          + "has not reached level " + MetadataLevel.KAFKA_PROTOCOL + " (ottla features upgrade)");
+    if (topic == null) {
+      throw new OttlaException(ErrorCode.LEADER_NOT_AVAILABLE, "the leader's metadata does not contain the topic");
     }
     return topic.partitions().size();
   }
@@ -220,12 +217,10 @@ public final class GuardedPartition {
       }
     }
 
-    /** Below level 4, a broker that evicts keys at any time can take over, so no window holds. */
     private GuardedOutcome withWindow(GuardedOutcome outcome) {
       return guard instanceof WriteGuard.Key key && !key.oneTime()
-          && services.metadata().get().level() >= MetadataLevel.RELEASE_0_3
-              ? new GuardedOutcome.WithWindow(outcome, replica.log().guards().windowMs(context.clock().forRecords()))
-              : outcome;
+          ? new GuardedOutcome.WithWindow(outcome, replica.log().guards().windowMs(context.clock().forRecords()))
+          : outcome;
     }
 
     DelayedProduce await(Verdict verdict, LeaderReplica leader) {

@@ -44,7 +44,7 @@ public interface PartitionService extends PartitionReader {
 
   /**
    * Appends one batch that stores a {@link WriteGuard}, with acks=all, unless the leader finds an earlier attempt or a
-   * check fails. The caller must have checked that the cluster has metadata level 3.
+   * check fails.
    *
    * <p>A batch with a key is a duplicate if a known run overlaps its ordinals or has another partition count. Errors
    * are reported as {@link GuardedOutcome.Plain}. They include IDEMPOTENCY_KEY_REUSED, STALE_PARTITION_COUNT, and

@@ -2,7 +2,6 @@ package io.ottla.broker.partition;
 
 import io.ottla.common.metadata.BrokerRegistration;
 import io.ottla.common.metadata.MetadataImage;
-import io.ottla.common.metadata.MetadataLevel;
 import io.ottla.common.metadata.settings.ClusterConfigs;
 import java.util.HashSet;
 import java.util.Set;
@@ -18,14 +17,13 @@ public record ReplicaSelector(ReplicaChoice local, Set<Integer> nearby) {
   public static final ReplicaSelector LEADER = new ReplicaSelector(ReplicaChoice.LEADER, Set.of());
 
   /**
-   * Returns the selection on one broker. Below metadata level 4, other brokers may be too old to serve as followers.
+   * Returns the selection on one broker.
    *
    * @param rack the consumer's {@code client.rack}, or an empty string
    * @param listener the listener through which the consumer reaches the brokers
    */
   public static ReplicaSelector of(MetadataImage image, int brokerId, String rack, String listener) {
-    if (rack.isEmpty() || image.level() < MetadataLevel.RELEASE_0_3
-        || !image.clusterSetting(ClusterConfigs.REPLICA_SELECTOR).equals("rack")) {
+    if (rack.isEmpty() || !image.clusterSetting(ClusterConfigs.REPLICA_SELECTOR).equals("rack")) {
       return LEADER;
     }
     Set<Integer> nearby = new HashSet<>();
@@ -45,7 +43,6 @@ public record ReplicaSelector(ReplicaChoice local, Set<Integer> nearby) {
 
   /** Returns whether a leader may have sent a consumer to this broker, even if the selector has changed since. */
   public static boolean mayHaveRedirectedTo(MetadataImage image, int brokerId, String rack) {
-    return !rack.isEmpty() && image.level() >= MetadataLevel.RELEASE_0_3
-        && image.broker(brokerId).filter(broker -> rack.equals(broker.rack())).isPresent();
+    return !rack.isEmpty() && image.broker(brokerId).filter(broker -> rack.equals(broker.rack())).isPresent();
   }
 }

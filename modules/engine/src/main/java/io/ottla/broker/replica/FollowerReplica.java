@@ -183,12 +183,12 @@ public non-sealed class FollowerReplica implements ReplicaRole {
   /** Empties the log and returns {@code step}, or starts the transfer that must precede the reset. */
   private FollowerStep reset(long lowestStart, LeaderResponse response, FollowerStep step) {
     long start = Math.max(lowestStart, view.uploadedEnd());
-    if (start > 0 && response.transfersProducers()) {
+    if (start > 0) {
       transfer = new Transfer(ProducerCursor.first(start), 1, response.removalHorizon(), step);
       return FollowerStep.COPYING_PRODUCERS;
     }
-    log.truncation().resetTo(start);
-    afterReset(start, response.removalHorizon());
+    log.truncation().resetTo(0);
+    afterReset(0, response.removalHorizon());
     return step;
   }
 
@@ -320,7 +320,7 @@ public non-sealed class FollowerReplica implements ReplicaRole {
           "truncating to " + target + " below high watermark " + highWatermark.value() + " in epoch " + leaderEpoch());
     }
     salvageIfCommitted(target);
-    if (target < log.logStartOffset() && response.transfersProducers()) {
+    if (target < log.logStartOffset()) {
       return reset(target, response, FollowerStep.TRUNCATED); // after an unclean election
     }
     log.truncation().truncateTo(target);

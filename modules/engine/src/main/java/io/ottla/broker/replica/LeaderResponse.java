@@ -16,19 +16,18 @@ import org.jspecify.annotations.Nullable;
  * @param diverged non-null if the follower must truncate, in which case there are no records
  * @param trimmed whether the requested offset is below the leader's log start offset
  * @param batches the record batches; may be empty
- * @param removalHorizon the removal horizon of the leader's log, or 0 if the leader's version has none
- * @param transfersProducers whether the metadata level lets the follower request the leader's producer state
+ * @param removalHorizon the removal horizon of the leader's log
  * @param producers the page of producer state that the follower had requested, or null. If it is set, {@code batches}
  *     has that page instead of records, or is empty if the response had no space for the page.
  */
 public record LeaderResponse(int leaderEpoch, long fetchOffset, int lastFetchedEpoch, long highWatermark,
     long logStartOffset, @Nullable EpochEnd diverged, boolean trimmed, ByteBuffer batches, long removalHorizon,
-    boolean transfersProducers, @Nullable ProducerCursor producers) {
-  /** Creates the response of a leader that does not transfer its producer state. */
+    @Nullable ProducerCursor producers) {
+  /** Creates the response to a request for records. */
   public LeaderResponse(int leaderEpoch, long fetchOffset, int lastFetchedEpoch, long highWatermark,
       long logStartOffset, @Nullable EpochEnd diverged, boolean trimmed, ByteBuffer batches, long removalHorizon) {
     this(leaderEpoch, fetchOffset, lastFetchedEpoch, highWatermark, logStartOffset, diverged, trimmed, batches,
-        removalHorizon, false, null);
+        removalHorizon, null);
   }
 
   /** Creates the response of a leader that has removed no tombstones or markers. */

@@ -30,10 +30,6 @@ final class BrokerThrottle {
     return new BrokerThrottle(image, now -> ThrottleRate.receiving(now, brokerId), clock);
   }
 
-  boolean isSupported() {
-    return ThrottleRate.isSupported(image.get());
-  }
-
   /** See {@link ReplicationThrottle#acquire}. Each fetcher counts as a peer, so that no two use one grant. */
   synchronized long acquire(FetcherId fetcher) {
     return bucket.acquire(fetcher.key(), rate.apply(image.get()).bytesPerSecond(), clock.millis());

@@ -2,8 +2,6 @@ package io.ottla.broker.runtime;
 
 import io.ottla.broker.partition.LocalReplica;
 import io.ottla.broker.partition.LogDir;
-import io.ottla.common.metadata.MetadataImage;
-import io.ottla.common.metadata.MetadataLevel;
 import io.ottla.common.wire.broker.DiskReport;
 import io.ottla.common.wire.broker.DiskReport.Disk;
 import io.ottla.common.wire.broker.DiskReport.LogSize;
@@ -17,10 +15,10 @@ public final class DiskReporter {
   private DiskReporter() {
   }
 
-  /** Returns null if the controllers do not use reports, or if a disk has not been measured yet. */
-  public static @Nullable DiskReport report(ReplicaManager manager, MetadataImage image) {
+  /** Returns null if a disk has not been measured yet. */
+  public static @Nullable DiskReport report(ReplicaManager manager) {
     List<LogDir> dirs = manager.onlineDirs();
-    if (image.level() < MetadataLevel.RELEASE_0_3 || dirs.stream().anyMatch(dir -> dir.usedBytes() < 0)) {
+    if (dirs.stream().anyMatch(dir -> dir.usedBytes() < 0)) {
       return null;
     }
     return report(dirs, manager.hosted());

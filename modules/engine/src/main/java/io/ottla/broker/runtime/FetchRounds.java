@@ -8,13 +8,11 @@ import io.ottla.broker.partition.LogDir;
 import io.ottla.broker.replica.FollowerReplica;
 import io.ottla.broker.replica.FollowerStep;
 import io.ottla.broker.replica.LeaderResponse;
-import io.ottla.broker.replica.ReplicaCopy;
 import io.ottla.broker.runtime.FetchServices.FetchSettings;
 import io.ottla.common.disk.DirectoryIo;
 import io.ottla.common.error.ErrorCode;
 import io.ottla.common.id.TopicIdPartition;
 import io.ottla.common.memory.MemoryUse;
-import io.ottla.common.metadata.MetadataLevel;
 import io.ottla.common.wire.replica.FetchRequest;
 import io.ottla.common.wire.replica.FetchResponse;
 import java.nio.ByteBuffer;
@@ -215,9 +213,6 @@ final class FetchRounds {
     followed.requested = at;
     ProducerCursor page = at.producers();
     Long copyEnd = followed.replica.copyEnd();
-    if (copyEnd != null && copyEnd == ReplicaCopy.UNASSIGNED && !services.throttle().isSupported()) {
-      copyEnd = null;
-    }
     if (copyEnd != null && at.fetchOffset() < copyEnd) {
       copying.add(followed);
     } else {
@@ -370,8 +365,7 @@ final class FetchRounds {
     return new LeaderResponse(requested.leaderEpoch(), requested.fetchOffset(), requested.lastFetchedEpoch(),
         part.highWatermark(), part.logStartOffset(),
         diverging == null ? null : new EpochEnd(diverging.epoch(), diverging.endOffset()), part.error() != null,
-        records, Objects.requireNonNullElse(part.removalHorizon(), requested.leaderHorizon()),
-        services.session().metadataLevel() >= MetadataLevel.RELEASE_0_3, requested.producers());
+        records, Objects.requireNonNullElse(part.removalHorizon(), requested.leaderHorizon()), requested.producers());
   }
 
   private void apply(Received part, List<LocalReplica> appended) {

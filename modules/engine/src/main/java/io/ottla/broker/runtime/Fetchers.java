@@ -2,7 +2,6 @@ package io.ottla.broker.runtime;
 
 import io.ottla.broker.partition.LocalReplica;
 import io.ottla.common.id.TopicIdPartition;
-import io.ottla.common.metadata.MetadataLevel;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -12,7 +11,6 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Consumer;
-import java.util.function.IntSupplier;
 
 /**
  * Assigns the followers to replica fetchers, like Kafka's {@code ReplicaFetcherManager}. Replicas outside the ISR have
@@ -23,20 +21,15 @@ final class Fetchers implements AutoCloseable {
   private static final long HEAP_BYTES_PER_FETCHER = 256L << 20;
 
   private final FetchServices services;
-  private final IntSupplier metadataLevel;
   private final Consumer<FetcherLoop> starter;
   private final SortedMap<FetcherId, FetcherLoop> loops = new TreeMap<>();
   private final Map<Integer, FetchHealth> healthByLeader = new ConcurrentHashMap<>();
   private final Map<TopicIdPartition, FetcherId> assigned = new HashMap<>();
   private boolean closed;
 
-  /**
-   * @param metadataLevel returns the level of the metadata that the replicas are applying
-   * @param starter starts a new fetcher's thread; a simulation drives the fetcher itself instead
-   */
-  Fetchers(FetchServices services, IntSupplier metadataLevel, Consumer<FetcherLoop> starter) {
+  /** @param starter starts a new fetcher's thread; a simulation drives the fetcher itself instead */
+  Fetchers(FetchServices services, Consumer<FetcherLoop> starter) {
     this.services = services;
-    this.metadataLevel = metadataLevel;
     this.starter = starter;
   }
 
@@ -78,16 +71,14 @@ final class Fetchers implements AutoCloseable {
     byFetcher.forEach((id, replicas) -> loops.computeIfAbsent(id, this::start).add(replicas));
   }
 
-  /** Returns whether a follower must be passed to {@link #follow} again, because the ISR or the level has changed. */
+  /** Returns whether a follower must be passed to {@link #follow} again, because the ISR has changed. */
   synchronized boolean needsOtherFetcher(LocalReplica replica) {
     FetcherId current = assigned.get(replica.id());
     return current != null && !current.equals(fetcherOf(replica, current.peer()));
   }
 
   private FetcherId fetcherOf(LocalReplica replica, int leaderId) {
-    // An older leader keeps one session for each follower, so two fetchers would keep ending each other's sessions.
-    return metadataLevel.getAsInt() < MetadataLevel.RELEASE_0_4 ? new FetcherId(leaderId, 0)
-        : FetcherId.of(leaderId, replica.id(), replica.isInIsr(), services.settings().fetchers());
+    return FetcherId.of(leaderId, replica.id(), replica.isInIsr(), services.settings().fetchers());
   }
 
   private FetcherLoop start(FetcherId id) {

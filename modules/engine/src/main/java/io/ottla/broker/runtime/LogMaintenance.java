@@ -34,8 +34,7 @@ final class LogMaintenance implements AutoCloseable {
     ProducerBudget producers = parts.logDefaults().budget().producers();
     this.producerCleanup =
         dirs.stream().map(dir -> new ProducerCleanup(producers, hosted, () -> hostedIn.apply(dir))).toList();
-    LogCleaner.Shared cleaning =
-        new LogCleaner.Shared(parts.cleaner(), parts.cleanerMemory(), parts.memory(), () -> image.get().level(), holds);
+    LogCleaner.Shared cleaning = new LogCleaner.Shared(parts.cleaner(), parts.cleanerMemory(), parts.memory(), holds);
     int cleanersPerDir = cleaning.threads();
     this.cleaners = dirs.stream()
         .flatMap(dir -> LogCleaner.of(() -> hostedIn.apply(dir), cleanersPerDir, parts.clock(), cleaning).stream())

@@ -4,7 +4,6 @@ import io.ottla.broker.partition.LocalReplica;
 import io.ottla.common.id.TopicIdPartition;
 import io.ottla.common.metadata.LeaderRecoveryState;
 import io.ottla.common.metadata.MetadataImage;
-import io.ottla.common.metadata.MetadataLevel;
 import io.ottla.common.metadata.PartitionState;
 import io.ottla.common.metadata.QuorumRecovery;
 import io.ottla.common.metadata.TopicImage;
@@ -46,7 +45,7 @@ final class ObsoleteLogs {
    * @param latestEpoch the latest leader epoch that the log knows; metadata with a lower epoch has lost changes
    */
   static boolean isObsolete(MetadataImage image, int brokerId, TopicIdPartition id, int latestEpoch) {
-    if (image.level() < MetadataLevel.RELEASE_0_3 || QuorumRecovery.inProgress(image)) {
+    if (QuorumRecovery.inProgress(image)) {
       return false;
     }
     PartitionState state = image.partition(id.topicId(), id.partition()).orElse(null);

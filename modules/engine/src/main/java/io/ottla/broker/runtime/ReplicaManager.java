@@ -179,8 +179,7 @@ public final class ReplicaManager implements PartitionService, BrokerStates, Aut
             Runtime.getRuntime().maxMemory()));
     Fetchers threads = new Fetchers(new FetchServices(parts.clock(), session, fetching, parts.leaders(),
         this::internalEndpoint, new AtomicLong(), parts.fatal(), parts.memory(), parts.loop(),
-        BrokerThrottle.receiving(session.brokerId(), () -> metadata().image(), parts.clock())),
-        () -> metadata().image().level(), FetcherLoop::start);
+        BrokerThrottle.receiving(session.brokerId(), () -> metadata().image(), parts.clock())), FetcherLoop::start);
     return new Workers(new Purgatory(), replica -> replica.dir().flushLoop().request(replica, parts.loop()),
         isrLoop::send,
         threads,

@@ -5,7 +5,6 @@ import io.ottla.broker.log.LogConfig;
 import io.ottla.broker.log.Retention;
 import io.ottla.broker.log.guard.GuardLimits;
 import io.ottla.common.metadata.MetadataImage;
-import io.ottla.common.metadata.MetadataLevel;
 import io.ottla.common.metadata.TopicImage;
 import io.ottla.common.metadata.remote.RemoteTopic;
 import io.ottla.common.metadata.settings.ConfigValue;
@@ -45,7 +44,7 @@ final class TopicLogConfigs {
 
   private LogConfig read(TopicImage topic, MetadataImage image) {
     TopicSettings settings = image.settings(topic);
-    LogConfig config = configOf(settings, image.level(),
+    LogConfig config = configOf(settings,
         ownOr(defaults.segmentBytes(), settings.segmentBytes(), topic, image,
             TopicConfigs.SEGMENT_BYTES),
         ownOr(defaults.indexIntervalBytes(), settings.indexIntervalBytes(), topic, image,
@@ -67,12 +66,10 @@ final class TopicLogConfigs {
     return image.topicConfig(topic, name).source() == ConfigValue.Source.DEFAULT ? brokerDefault : effective;
   }
 
-  static LogConfig configOf(TopicSettings settings, int level, int segmentBytes, int indexIntervalBytes) {
+  static LogConfig configOf(TopicSettings settings, int segmentBytes, int indexIntervalBytes) {
     TimestampRules times = new TimestampRules(settings.logAppendTime(), settings.timestampBeforeMaxMs(),
         settings.timestampAfterMaxMs());
-    // Older brokers cannot read or compact a batch that expands further.
-    int maxUncompressedBytes =
-        Math.max(Expansion.USUAL_BYTES, level < MetadataLevel.RELEASE_0_3 ? 0 : settings.maxMessageBytes());
+    int maxUncompressedBytes = Math.max(Expansion.USUAL_BYTES, settings.maxMessageBytes());
     return new LogConfig(segmentBytes, indexIntervalBytes,
         new AppendLimits(settings.maxMessageBytes(), times, settings.compacts(), maxUncompressedBytes),
         settings.segmentMs(),

@@ -3,14 +3,12 @@ package io.ottla.broker.lifecycle;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.ottla.broker.catalog.MetadataLog;
-import io.ottla.common.metadata.MetadataLevel;
-import io.ottla.common.metadata.MetadataRecord;
+import io.ottla.common.metadata.MetadataImage;
 import io.ottla.common.wire.broker.LatencyReport;
 import java.io.IOException;
 import java.util.Map;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
-import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
 class LatencyMonitorTest {
@@ -26,11 +24,6 @@ class LatencyMonitorTest {
     return flush;
   }), peer -> peer.brokerId() == 3 ? ping : DONE);
 
-  @BeforeEach
-  void raiseTheLevel() {
-    log.add(new MetadataRecord.FeatureLevel(MetadataLevel.FEATURE, MetadataLevel.RELEASE_0_4));
-  }
-
   private LatencyReport after(long ms) {
     for (long left = ms; left > 0; left -= LatencyMonitor.TICK_MS) {
       monitor.tick(log.image());
@@ -40,8 +33,8 @@ class LatencyMonitorTest {
   }
 
   @Test
-  void nothingIsProbedBelowLevelFive() {
-    monitor.tick(MetadataLog.withBrokers(3).image());
+  void nothingIsProbedWhileTheBrokerStarts() {
+    monitor.tick(MetadataImage.EMPTY);
     assertThat(monitor.report()).isNull();
     assertThat(flushes).isZero();
   }

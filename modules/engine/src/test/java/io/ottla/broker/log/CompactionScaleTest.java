@@ -49,7 +49,7 @@ class CompactionScaleTest {
 
   private Cleaning begin(HeapAccount memory, long seed) {
     return Cleaning.begin(log, log.logEndOffset(), TimeInterval.exactly(Batches.NOW),
-        new CleaningLimits(memory, Long.MAX_VALUE, seed, true, _ -> true, RecordMemory.UNLIMITED)).orElseThrow();
+        new CleaningLimits(memory, Long.MAX_VALUE, seed, _ -> true, RecordMemory.UNLIMITED)).orElseThrow();
   }
 
   private static void complete(Cleaning cleaning) {

@@ -12,7 +12,6 @@ import io.ottla.broker.log.journal.JournalHeader;
 import io.ottla.broker.log.port.PartitionMetadata;
 import io.ottla.broker.log.segment.SegmentNames;
 import io.ottla.broker.replica.FollowerReplica;
-import io.ottla.broker.replica.FollowerStep;
 import io.ottla.broker.replica.LeaderResponse;
 import io.ottla.broker.replica.PartitionReplica;
 import io.ottla.broker.replica.PartitionView;
@@ -21,7 +20,6 @@ import io.ottla.common.error.ErrorCode;
 import io.ottla.common.error.OttlaException;
 import io.ottla.common.id.TopicIdPartition;
 import io.ottla.common.metadata.PartitionState;
-import java.nio.ByteBuffer;
 import java.util.Collections;
 import java.util.List;
 import java.util.Map;
@@ -144,19 +142,6 @@ final class FullDiskTest {
     assertFull(() -> follower().onFetchResponse(answer));
 
     assertThat(log.logStartOffset()).isEqualTo(end);
-  }
-
-  @Test
-  void aFollowerBehindItsLeadersLogStartRetriesTheReset() {
-    FollowerReplica follower = follower();
-    LeaderResponse trimmed = new LeaderResponse(0, 3, 0, 9, 9, null, true, ByteBuffer.allocate(0));
-    disk.setRoom(0);
-    assertFull(() -> follower.onFetchResponse(trimmed));
-    assertThat(Batches.values(log)).containsExactly("a", "b", "c");
-
-    disk.setRoom(PLENTY);
-    assertThat(follower.onFetchResponse(trimmed)).isEqualTo(FollowerStep.TRUNCATED);
-    assertThat(log.logStartOffset()).isEqualTo(9);
   }
 
   /** Enough to run out of space at each write of a truncation or reset. */

@@ -39,7 +39,6 @@ class MarkerCompactionTest {
   private PartitionLog log;
   private long serial;
   private long memoryBytes = 1 << 20;
-  private boolean removesMarkers = true;
 
   MarkerCompactionTest() {
     create();
@@ -84,7 +83,7 @@ class MarkerCompactionTest {
   }
 
   private CleaningStatus status(long nowMs) {
-    return CleaningStatus.of(log, log.logEndOffset(), nowMs, removesMarkers);
+    return CleaningStatus.of(log, log.logEndOffset(), nowMs);
   }
 
   private void pass(long nowMs) {
@@ -94,7 +93,7 @@ class MarkerCompactionTest {
   private void pass(long highWatermark, long nowMs) {
     Cleaning.rollIfOverdue(log, highWatermark, nowMs);
     Cleaning cleaning = Cleaning.begin(log, highWatermark, TimeInterval.exactly(nowMs),
-        new CleaningLimits(HeapAccount.unlimited(), memoryBytes, 0x5DEECE66D1234567L, removesMarkers, _ -> true,
+        new CleaningLimits(HeapAccount.unlimited(), memoryBytes, 0x5DEECE66D1234567L, _ -> true,
             RecordMemory.UNLIMITED))
         .orElseThrow();
     while (cleaning.hasNext()) {
@@ -175,19 +174,6 @@ class MarkerCompactionTest {
     assertThat(drain(NOW + RETENTION_MS)).isOne();
     assertThat(committed()).containsExactly("e=1");
     assertThat(TransactionalLogs.markers(log)).containsExactly(7L);
-  }
-
-  @Test
-  void markersStayWhileAReplicaMayHaveAnOlderVersion() {
-    removesMarkers = false;
-    transaction("a=1", false);
-    transaction("a", true);
-    log.appender().roll();
-    drain(NOW);
-    drain(NOW + RETENTION_MS);
-    assertThat(drain(NOW + 10 * RETENTION_MS)).isZero();
-    assertThat(committed()).isEmpty();
-    assertThat(TransactionalLogs.markers(log)).containsExactly(1L, 3L);
   }
 
   @Test
@@ -361,20 +347,16 @@ class MarkerCompactionTest {
 
   @Test
   void markersThatAnEarlierVersionOrLevelRetainedAreRemovedWithoutAWrite() throws IOException {
-    for (boolean version02 : List.of(true, false)) {
+    List<String> ofVersion02 = List.of("4");
+    List<String> withOldMarkers = List.of("4", "4", "4", "-1", "-1", "-1", "1");
+    for (List<String> checkpoint : List.of(ofVersion02, withOldMarkers)) {
       create();
-      removesMarkers = false;
-      transaction("a=1", true);
+      transaction("a=1", false);
       transaction("a=2", true);
       log.appender().roll();
-      drain(NOW);
-      if (version02) {
-        directory().writeCheckpoint("cleaner-checkpoint", ChecksummedText.encode("cleaner", List.of("4")));
-      }
+      directory().writeCheckpoint("cleaner-checkpoint", ChecksummedText.encode("cleaner", checkpoint));
       restart();
-      assertThat(drain(NOW)).isZero();
 
-      removesMarkers = true;
       assertThat(drain(NOW)).isOne();
       assertThat(drain(NOW + RETENTION_MS)).isOne();
       assertThat(TransactionalLogs.markers(log)).containsExactly(3L);

@@ -49,7 +49,6 @@ class ProducerTransferTest {
   private MemoryDisk disk = new MemoryDisk();
   private PartitionLog log = open();
   private FollowerReplica follower = follow();
-  private boolean transfers = true;
   private long uncommitted;
 
   private PartitionLog open() {
@@ -84,7 +83,7 @@ class ProducerTransferTest {
         : trimmed ? ByteBuffer.allocate(0) : leader.reader().read(at.fetchOffset(), 1 << 20, highWatermark).readFully();
     assertThat(cursor == null ? 0 : payload.remaining()).isLessThanOrEqualTo(PAGE_BYTES);
     return new LeaderResponse(1, at.fetchOffset(), at.lastFetchedEpoch(), highWatermark, leader.logStartOffset(),
-        diverged, trimmed, payload, 0, transfers, cursor);
+        diverged, trimmed, payload, 0, cursor);
   }
 
   private FollowerStep fetch() {
@@ -253,18 +252,6 @@ class ProducerTransferTest {
     for (int producer = 0; producer < 1_300; producer++) {
       assertThat(offsetOfRetry(producer * 7L % 1_300, 0)).isEqualTo(producer);
     }
-  }
-
-  @Test
-  void belowTheMetadataLevelTheLogIsResetImmediately() {
-    writeProducers();
-    deleteBefore(PRODUCERS);
-    transfers = false;
-
-    assertThat(fetch()).isEqualTo(FollowerStep.TRUNCATED);
-
-    assertThat(log.logStartOffset()).isEqualTo(PRODUCERS);
-    assertThat(follower.position().producers()).isNull();
   }
 
   @Test

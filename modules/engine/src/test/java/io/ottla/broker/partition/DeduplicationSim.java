@@ -140,7 +140,7 @@ final class DeduplicationSim {
     GuardedOutcome wrong = node.replica.leads() && !reusesKey ? wrongDecision(request, node) : null;
     CompletableFuture<GuardedOutcome> result = wrong != null ? CompletableFuture.completedFuture(wrong)
         : node.guarded.append(GuardedCluster.batch(guard, request.records()),
-            new GuardOptions(request.expectedOffset(), false, 2), 1_000);
+            new GuardOptions(request.expectedOffset(), false, 2), 1_000).thenApply(GuardedCluster::withoutWindow);
     pending.add(new Attempt(request, reusesKey, node, result));
   }
 

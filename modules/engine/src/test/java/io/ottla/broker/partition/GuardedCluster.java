@@ -23,6 +23,7 @@ import io.ottla.broker.log.epoch.EpochEnd;
 import io.ottla.broker.log.guard.GuardBudget;
 import io.ottla.broker.log.guard.GuardLimits;
 import io.ottla.broker.log.port.PartitionMetadata;
+import io.ottla.broker.log.producer.ProducerCursor;
 import io.ottla.broker.replica.FetchDecision;
 import io.ottla.broker.replica.FollowerFetch;
 import io.ottla.broker.replica.FollowerReplica;
@@ -36,8 +37,6 @@ import io.ottla.common.disk.DirectoryIo;
 import io.ottla.common.error.ErrorCode;
 import io.ottla.common.id.TopicIdPartition;
 import io.ottla.common.metadata.MetadataImage;
-import io.ottla.common.metadata.MetadataLevel;
-import io.ottla.common.metadata.MetadataRecord;
 import io.ottla.common.record.AppendLimits;
 import io.ottla.common.record.BatchBuilder;
 import io.ottla.common.record.RecordBatch;
@@ -95,7 +94,6 @@ final class GuardedCluster {
   /** @param keyBytes each broker's memory for idempotency keys */
   GuardedCluster(long keyBytes) {
     this.keyBytes = keyBytes;
-    metadata.add(new MetadataRecord.FeatureLevel(MetadataLevel.FEATURE, MetadataLevel.KAFKA_PROTOCOL));
     id = new TopicIdPartition(metadata.create("orders", 2, 1, 2, 3), 0);
     IDS.forEach(broker -> nodes.put(broker, new Node(broker, new MemoryDisk())));
     nodes.values().forEach(Node::applyMetadata);
@@ -157,6 +155,10 @@ final class GuardedCluster {
     List<Runnable> due = List.copyOf(timeouts);
     timeouts.clear();
     due.forEach(Runnable::run);
+  }
+
+  static GuardedOutcome withoutWindow(GuardedOutcome outcome) {
+    return outcome instanceof GuardedOutcome.WithWindow windowed ? windowed.outcome() : outcome;
   }
 
   /** Builds a guarded batch of records that are given as {@code key=value}. */
@@ -228,6 +230,13 @@ final class GuardedCluster {
         return;
       }
       FollowerReplica.Position at = follower.position();
+      ProducerCursor cursor = at.producers();
+      if (cursor != null) {
+        long committed = from.replica.highWatermark();
+        replica.onFetchResponse(new LeaderResponse(at.leaderEpoch(), at.fetchOffset(), at.lastFetchedEpoch(), committed,
+            from.log.logStartOffset(), null, false, from.log.producers().page(cursor, committed, maxBytes), 0, cursor));
+        return;
+      }
       FetchDecision decision = source.onFetch(new FollowerFetch(broker, 1, ++sequence, at.incarnation(),
           at.leaderEpoch(), at.fetchOffset(), at.lastFetchedEpoch(), at.durableOffset(), at.logStartOffset()), this, 0);
       from.replica.lock().run(from.replica::settle);

@@ -46,7 +46,7 @@ class GuardedPartitionTest {
 
   private static GuardedOutcome done(CompletableFuture<GuardedOutcome> request) {
     assertThat(request).isDone();
-    return request.join();
+    return GuardedCluster.withoutWindow(request.join());
   }
 
   private static ErrorCode code(CompletableFuture<GuardedOutcome> request) {

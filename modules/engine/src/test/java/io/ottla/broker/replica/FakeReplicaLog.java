@@ -277,14 +277,15 @@ class FakeReplicaLog
     return start;
   }
 
+  /** Takes any page as the whole state of a leader without producers. Real pages are tested with real logs. */
   @Override
   public ProducerCursor stageProducers(ProducerCursor cursor, ByteBuffer page) {
-    throw new UnsupportedOperationException("the transfer of producer state is tested with real logs");
+    return cursor.afterSessions(Long.MAX_VALUE);
   }
 
   @Override
   public void resetWithStagedProducers(long offset) {
-    throw new UnsupportedOperationException("the transfer of producer state is tested with real logs");
+    resetTo(offset);
   }
 
   @Override

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.ottla.broker.log.epoch.EpochEnd;
+import io.ottla.broker.log.producer.ProducerCursor;
 import io.ottla.common.error.OttlaException;
 import java.nio.ByteBuffer;
 import java.util.Objects;
@@ -24,6 +25,14 @@ class FollowerReplicaTest {
     return new LeaderResponse(at.leaderEpoch(), at.fetchOffset(), at.lastFetchedEpoch(), highWatermark, 0, diverged,
         false,
         batches);
+  }
+
+  /** Responds with the producer state that the follower copies before it resets its log. */
+  private static FollowerStep sendProducers(FollowerReplica follower, long removalHorizon) {
+    FollowerReplica.Position at = follower.position();
+    ProducerCursor cursor = java.util.Objects.requireNonNull(at.producers());
+    return follower.onFetchResponse(new LeaderResponse(at.leaderEpoch(), at.fetchOffset(), at.lastFetchedEpoch(), 50,
+        cursor.startOffset(), null, false, ByteBuffer.allocate(1), removalHorizon, cursor));
   }
 
   private static ByteBuffer records(long from, int count, int epoch) {
@@ -98,7 +107,8 @@ class FollowerReplicaTest {
     assertThat(next.onFetchResponse(
         new LeaderResponse(at.leaderEpoch(), at.fetchOffset(), at.lastFetchedEpoch(), 20, 6, new EpochEnd(1, 6),
             false, nothing())))
-        .isEqualTo(FollowerStep.TRUNCATED);
+        .isEqualTo(FollowerStep.COPYING_PRODUCERS);
+    assertThat(sendProducers(next, 0)).isEqualTo(FollowerStep.TRUNCATED);
     assertThat(fixture.log.logStartOffset()).isEqualTo(6);
     assertThat(fixture.log.logEndOffset()).isEqualTo(6);
     assertThat(next.position().lastFetchedEpoch()).isEqualTo(-1);
@@ -144,7 +154,8 @@ class FollowerReplicaTest {
     FollowerReplica.Position at = follower.position();
     assertThat(follower.onFetchResponse(
         new LeaderResponse(1, at.fetchOffset(), at.lastFetchedEpoch(), 50, 40, null, true, nothing())))
-        .isEqualTo(FollowerStep.TRUNCATED);
+        .isEqualTo(FollowerStep.COPYING_PRODUCERS);
+    assertThat(sendProducers(follower, 0)).isEqualTo(FollowerStep.TRUNCATED);
     assertThat(fixture.log.logStartOffset()).isEqualTo(40);
     assertThat(fixture.replica.highWatermark()).isEqualTo(40);
   }
@@ -227,7 +238,8 @@ class FollowerReplicaTest {
   void aNewReplicaThatStartsAtTheLeadersLogStartHasMissedNoRemovals() {
     FollowerReplica follower = fixture.follow(1);
     assertThat(follower.onFetchResponse(new LeaderResponse(1, 0, -1, 50, 40, null, true, nothing(), 45)))
-        .isEqualTo(FollowerStep.TRUNCATED);
+        .isEqualTo(FollowerStep.COPYING_PRODUCERS);
+    assertThat(sendProducers(follower, 45)).isEqualTo(FollowerStep.TRUNCATED);
     assertThat(follower.onFetchResponse(new LeaderResponse(1, 40, -1, 50, 40, null, false, records(40, 2, 1), 45)))
         .isEqualTo(FollowerStep.APPENDED);
     assertThat(fixture.log.removalHorizon()).isEqualTo(45);

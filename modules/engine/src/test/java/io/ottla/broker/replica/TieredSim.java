@@ -336,7 +336,7 @@ final class TieredSim implements BrokerStates {
               : ByteBuffer.allocate(0);
       return new LeaderResponse(at.leaderEpoch(), at.fetchOffset(), at.lastFetchedEpoch(), core.highWatermark(),
           log.logStartOffset(), decision instanceof FetchDecision.Diverged(EpochEnd end) ? end : null,
-          decision instanceof FetchDecision.Rejected, bytes, 0, true, at.producers());
+          decision instanceof FetchDecision.Rejected, bytes, 0, at.producers());
     }
 
     /** The bucket has the committed records below the remote end, so no local record may differ from them. */

@@ -10,8 +10,6 @@ import io.ottla.broker.partition.LocalReplica;
 import io.ottla.common.id.TopicIdPartition;
 import io.ottla.common.memory.MemoryBudget;
 import io.ottla.common.metadata.ConfigResource;
-import io.ottla.common.metadata.MetadataLevel;
-import io.ottla.common.metadata.MetadataRecord.FeatureLevel;
 import io.ottla.common.metadata.settings.ThrottleConfigs;
 import io.ottla.common.process.EventLoop;
 import io.ottla.common.record.BatchBuilder;
@@ -37,6 +35,7 @@ class FetchersTest extends SteppedBrokers {
   /** The number of tasks in each call of {@link LogDirectory#concurrently} on broker 2. */
   private final List<Integer> concurrentTasks = new ArrayList<>();
   private long clockStepMs;
+  private int fetchersOfEachKind = 2;
 
   @Override
   LogDirectory decorate(int id, LogDirectory disk) {
@@ -55,9 +54,16 @@ class FetchersTest extends SteppedBrokers {
     return nowMs;
   }
 
-  private void raiseLevel() {
-    log.add(new FeatureLevel(MetadataLevel.FEATURE, MetadataLevel.RELEASE_0_4));
-    publish();
+  @Override
+  int fetchersOfEachKind() {
+    return fetchersOfEachKind;
+  }
+
+  /** Restarts broker 2, so that one response has all its in-sync partitions. */
+  private void useOneFetcher() throws InterruptedException {
+    fetchersOfEachKind = 1;
+    stop(2);
+    start(2);
   }
 
   private Set<FetcherId> fetchers() {
@@ -84,17 +90,14 @@ class FetchersTest extends SteppedBrokers {
   }
 
   @Test
-  void allReplicasShareOneFetcherUntilEveryLeaderKeepsSeveralSessions() {
+  void replicasAreSpreadOverTheFetchersOfTheirKind() {
     topic(8, 1, 1, 2);
     backlog();
-    assertThat(fetchers()).containsExactly(new FetcherId(1, 0));
-    raiseLevel();
     assertThat(fetchers()).hasSize(3).contains(new FetcherId(1, 2)).anyMatch(FetcherId::catchesUp);
   }
 
   @Test
   void aWriteIsAcknowledgedWhileTheResponseWithABacklogIsInFlight() {
-    raiseLevel();
     UUID live = topic(1, 1, 1, 2);
     UUID behind = backlog();
     FetchRounds catchingUp = fetcherOf(behind, false);
@@ -114,7 +117,6 @@ class FetchersTest extends SteppedBrokers {
 
   @Test
   void aFetcherDoesNotApplyAResponseToAPartitionThatHasMoved() {
-    raiseLevel();
     UUID topic = topic(1, 1, 1, 2, 3);
     var _ = append(topic, 0);
     FetchRounds old = fetcherOf(topic, true);
@@ -127,7 +129,6 @@ class FetchersTest extends SteppedBrokers {
 
   @Test
   void theNewFetcherReportsRecordsSoonAfterTheOldOneHasFlushedThem() {
-    raiseLevel();
     UUID topic = backlog();
     FetchRounds old = fetcherOf(topic, false);
     List<LocalReplica> unflushed = old.append(exchange(1, next(old)));
@@ -149,7 +150,6 @@ class FetchersTest extends SteppedBrokers {
   /** Every 30 s, a request makes the leader record all positions that wait in its session again. */
   @Test
   void theOldSessionNeverReplacesTheProgressOfTheNewFetcher() {
-    raiseLevel();
     UUID topic = topic(8, 1, 1, 2, 3);
     changeIsr(topic, 1, 1, 3);
     var _ = append(topic, 0);
@@ -164,7 +164,6 @@ class FetchersTest extends SteppedBrokers {
 
   @Test
   void oneSilentFetcherStopsTheRedirectsBeforeItStopsTheReads() {
-    raiseLevel();
     topic(8, 1, 1, 2);
     FetchRounds healthy = rounds(2, 1);
     assertThat(next(healthy).declinesConsumers()).isFalse();
@@ -178,7 +177,6 @@ class FetchersTest extends SteppedBrokers {
 
   @Test
   void concurrentFetchersShareTheThrottle() {
-    raiseLevel();
     set(ConfigResource.broker(2), ThrottleConfigs.FOLLOWER_RATE.name(), 20_000);
     addReplica(topic(8, 60, 1), 2);
     List<FetchRounds> both = List.of(rounds(2, new FetcherId(1, 1)), rounds(2, new FetcherId(1, 3)));
@@ -197,7 +195,7 @@ class FetchersTest extends SteppedBrokers {
     try (Fetchers fetchers = new Fetchers(new FetchServices(this::readClock, broker(2).session,
         new FetchServices.FetchSettings(500, 1 << 20, 32 << 20, true, false, 2), TestHost.NOBODY,
         _ -> Optional.empty(), new AtomicLong(), broker(2).failures::add, memory, EventLoop.NONE,
-        BrokerThrottle.receiving(2, log::image, this::readClock)), () -> MetadataLevel.RELEASE_0_4, _ -> {})) {
+        BrokerThrottle.receiving(2, log::image, this::readClock)), _ -> {})) {
       IntStream.range(0, leaders).forEach(i -> fetchers.follow(Map.of(replica(2, topic, i), i + 1)));
       return next(fetchers.loops().values().iterator().next().rounds()).maxBytes();
     }
@@ -253,7 +251,6 @@ class FetchersTest extends SteppedBrokers {
 
   @Test
   void movesAtAnyStepNeitherCommitUnflushedRecordsNorStopTheReplication() {
-    raiseLevel();
     UUID topic = topic(8, 1, 1, 2);
     set(ConfigResource.CLUSTER, "min.insync.replicas", 2);
     changeIsr(topic, 1, 1);
@@ -303,7 +300,8 @@ class FetchersTest extends SteppedBrokers {
   }
 
   @Test
-  void aLeaderThatReadsSlowlyRespondsWithTheRecordsThatItHas() {
+  void aLeaderThatReadsSlowlyRespondsWithTheRecordsThatItHas() throws Exception {
+    useOneFetcher();
     UUID topic = topic(20, 0, 1, 2);
     IntStream.range(0, 20).forEach(partition -> append(topic, partition));
     FetchRequest request = next(rounds(2, 1));
@@ -324,7 +322,8 @@ class FetchersTest extends SteppedBrokers {
   }
 
   @Test
-  void truncationsAreConcurrentAndPlainAppendsNeedNoOtherThread() {
+  void truncationsAreConcurrentAndPlainAppendsNeedNoOtherThread() throws Exception {
+    useOneFetcher();
     UUID topic = topic(20, 1, 1, 2, 3);
     IntStream.range(0, 20).forEach(partition -> append(topic, partition));
     assertThat(appliedConcurrently(1)).isZero();
@@ -337,7 +336,8 @@ class FetchersTest extends SteppedBrokers {
   }
 
   @Test
-  void logStartsMoveConcurrently() {
+  void logStartsMoveConcurrently() throws Exception {
+    useOneFetcher();
     UUID topic = topic(20, 2, 1, 2);
     for (LocalReplica leader : broker(1).manager.hosted()) {
       leader.changeLog(highWatermark -> leader.log().deletion().raiseLogStart(1, highWatermark) == 1);
@@ -347,7 +347,8 @@ class FetchersTest extends SteppedBrokers {
   }
 
   @Test
-  void segmentsRollConcurrently() {
+  void segmentsRollConcurrently() throws Exception {
+    useOneFetcher();
     UUID topic = topic(3, 0, 1, 2);
     for (int rolls : List.of(0, 3)) {
       for (int partition = 0; partition < 3; partition++) {

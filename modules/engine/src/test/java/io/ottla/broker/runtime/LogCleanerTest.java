@@ -27,7 +27,6 @@ import io.ottla.common.memory.MemoryBudget;
 import io.ottla.common.memory.MemoryUse;
 import io.ottla.common.metadata.MetadataDelta;
 import io.ottla.common.metadata.MetadataImage;
-import io.ottla.common.metadata.MetadataLevel;
 import io.ottla.common.record.AppendLimits;
 import io.ottla.common.record.Compression;
 import io.ottla.common.time.TimeInterval;
@@ -90,7 +89,7 @@ class LogCleanerTest {
 
   private LogCleaner.Shared shared(boolean enabled, int threads, HeapAccount keys) {
     return new LogCleaner.Shared(new CleanerSettings(enabled, threads, null, null, 1, Long.MAX_VALUE), keys, budget,
-        () -> MetadataLevel.RELEASE_0_3, partitions -> holds.query(partitions));
+        partitions -> holds.query(partitions));
   }
 
   private LogCleaner cleaner() {

@@ -9,9 +9,7 @@ import io.ottla.broker.log.port.PartitionMetadata;
 import io.ottla.common.id.TopicIdPartition;
 import io.ottla.common.metadata.MetadataDelta;
 import io.ottla.common.metadata.MetadataImage;
-import io.ottla.common.metadata.MetadataLevel;
 import io.ottla.common.metadata.MetadataRecord;
-import io.ottla.common.metadata.MetadataRecord.FeatureLevel;
 import io.ottla.common.metadata.PartitionState;
 import io.ottla.common.metadata.QuorumRecovery;
 import io.ottla.common.metadata.TopicImage;
@@ -33,10 +31,6 @@ class ObsoleteLogsTest {
   private Path root;
   private final MetadataLog log = MetadataLog.withBrokers(3);
 
-  private void raiseLevel() {
-    log.add(new FeatureLevel(MetadataLevel.FEATURE, MetadataLevel.RELEASE_0_3));
-  }
-
   private TopicIdPartition movedAway(String name, Integer... isr) {
     UUID topic = log.create(name, 1, 2, 1);
     log.move(topic, 0, List.of(2, 3), List.of(isr), isr.length == 0 ? PartitionState.NO_LEADER : 2);
@@ -49,7 +43,6 @@ class ObsoleteLogsTest {
 
   @Test
   void onlyALogThatIsFullyInSyncElsewhereIsDeletedAndOnlyAfterTheRegistration() throws Exception {
-    raiseLevel();
     TopicIdPartition redundant = movedAway("redundant", 2, 3);
     TopicIdPartition newerThanTheMetadata = movedAway("newer", 2, 3);
     List<TopicIdPartition> kept = List.of(movedAway("lagging", 2), movedAway("offline"), newerThanTheMetadata,
@@ -79,7 +72,6 @@ class ObsoleteLogsTest {
 
   @Test
   void aLogFromBeforeAnUncleanElectionIsKept() {
-    raiseLevel();
     TopicIdPartition id = movedAway("t", 2, 3);
     TopicImage topic = log.image().topic(id.topicId()).orElseThrow();
     int elected = topic.partitions().getFirst().leaderEpoch();
@@ -92,10 +84,8 @@ class ObsoleteLogsTest {
   }
 
   @Test
-  void nothingIsDeletedBelowLevel4OrDuringAQuorumRecovery() {
+  void nothingIsDeletedDuringAQuorumRecovery() {
     TopicIdPartition id = movedAway("t", 2, 3);
-    assertThat(isObsolete(id)).isFalse();
-    raiseLevel();
     assertThat(isObsolete(id)).isTrue();
     log.add(QuorumRecovery.recordsOfStart(1).toArray(MetadataRecord[]::new));
     assertThat(isObsolete(id)).isFalse();

@@ -12,7 +12,6 @@ import io.ottla.common.metadata.ConfigResource;
 import io.ottla.common.metadata.LeaderRecoveryState;
 import io.ottla.common.metadata.MetadataDelta;
 import io.ottla.common.metadata.MetadataImage;
-import io.ottla.common.metadata.MetadataLevel;
 import io.ottla.common.metadata.MetadataRecord;
 import io.ottla.common.metadata.MetadataRecord.ConfigRecord;
 import io.ottla.common.metadata.MetadataRecord.PartitionChange;
@@ -65,7 +64,6 @@ class RecoveredLogsTest {
       log.appender().roll();
       log.flush();
     }
-    recovered.add(new MetadataRecord.FeatureLevel(MetadataLevel.FEATURE, MetadataLevel.RELEASE_0_3));
     recovered.add(QuorumRecovery.recordsOfStart(EPOCH).toArray(MetadataRecord[]::new));
     discardIsr(known);
     discardIsr(moved);

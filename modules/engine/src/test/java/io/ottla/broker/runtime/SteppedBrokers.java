@@ -59,7 +59,8 @@ abstract class SteppedBrokers {
 
   void start(int id) throws InterruptedException {
     brokers.put(id, TestHost.stepped(id, log.image().broker(id).orElseThrow().brokerEpoch(),
-        List.of(decorate(id, disks.computeIfAbsent(id, _ -> new MemoryDisk()))), this::readClock, durability()));
+        List.of(decorate(id, disks.computeIfAbsent(id, _ -> new MemoryDisk()))), this::readClock, durability(),
+        fetchersOfEachKind()));
     Leases.grant(broker(id).session);
     Leases.confirmTime(broker(id).clock);
     publish();
@@ -67,6 +68,10 @@ abstract class SteppedBrokers {
 
   String durability() {
     return "sync";
+  }
+
+  int fetchersOfEachKind() {
+    return 1;
   }
 
   /** Lets a test observe the disk of a broker. */
@@ -101,8 +106,8 @@ abstract class SteppedBrokers {
   }
 
   void set(ConfigResource resource, String name, long value) {
-    if (log.image().level() < MetadataLevel.RELEASE_0_3) {
-      log.add(new FeatureLevel(MetadataLevel.FEATURE, MetadataLevel.RELEASE_0_3));
+    if (log.image().level() < MetadataLevel.RELEASE_0_4) {
+      log.add(new FeatureLevel(MetadataLevel.FEATURE, MetadataLevel.RELEASE_0_4));
     }
     log.add(new ConfigRecord(resource, name, Long.toString(value)));
     publish();

@@ -138,7 +138,7 @@ final class TestHost implements AutoCloseable {
 
   private TestHost(NodeConfig config, long brokerEpoch, LeaderFetchCalls leaders, EventLoop loop,
       List<? extends LogDirectory> directories) throws InterruptedException {
-    this(config, brokerEpoch, leaders, loop, directories, null);
+    this(config, brokerEpoch, leaders, loop, directories, null, 0);
   }
 
   /** A broker without threads, whose fetchers the test drives. Close its {@link #store} instead of the host. */
@@ -149,17 +149,18 @@ final class TestHost implements AutoCloseable {
 
   static TestHost stepped(int id, long brokerEpoch, List<LogDirectory> directories, MonotonicClock clock)
       throws InterruptedException {
-    return stepped(id, brokerEpoch, directories, clock, "sync");
+    return stepped(id, brokerEpoch, directories, clock, "sync", 1);
   }
 
   static TestHost stepped(int id, long brokerEpoch, List<LogDirectory> directories, MonotonicClock clock,
-      String durability) throws InterruptedException {
+      String durability, int fetchersOfEachKind) throws InterruptedException {
     return new TestHost(config(Path.of("unused"), id, durability), brokerEpoch, NOBODY, EventLoop.NONE, directories,
-        clock);
+        clock, fetchersOfEachKind);
   }
 
   private TestHost(NodeConfig config, long brokerEpoch, LeaderFetchCalls leaders, EventLoop loop,
-      List<? extends LogDirectory> directories, @Nullable MonotonicClock stepped) throws InterruptedException {
+      List<? extends LogDirectory> directories, @Nullable MonotonicClock stepped, int fetchersOfEachKind)
+      throws InterruptedException {
     LogConfig logConfig = stepped == null ? LOGS
         : LOGS.within(LogBudget.UNLIMITED.withGuards(new GuardBudget(HeapAccount.unlimited(),
             config.idempotency().minWindowMs(), stepped::millis, System::currentTimeMillis)));
@@ -185,7 +186,8 @@ final class TestHost implements AutoCloseable {
         catalog);
     ControllerCalls controllers = new AbsentControllers(brokerEpoch, registeredTopics, adminResponses);
     new Registrar(config, controllers, session, new UUID(3, brokerEpoch)).register(evidence, MetadataLog.CLUSTER, null);
-    fetchers = stepped == null ? null : steppedFetchers(config.broker().durability() == Durability.SYNC);
+    fetchers = stepped == null ? null
+        : steppedFetchers(config.broker().durability() == Durability.SYNC, fetchersOfEachKind);
     manager = new ReplicaManager(new ReplicaManager.Parts(dirs, logConfig, config.broker(), session, controllers,
         leaders, clock, new SecureRandomSource(), failures::add, MemoryBudget.unlimited(), PartitionObserver.NONE, loop,
         (_, _, _, _) -> verification, config.cleaner(), HeapAccount.unlimited(), RetentionHolds.NONE,
@@ -197,12 +199,12 @@ final class TestHost implements AutoCloseable {
     }
   }
 
-  private Fetchers steppedFetchers(boolean flushBeforeAck) {
+  private Fetchers steppedFetchers(boolean flushBeforeAck, int count) {
     return new Fetchers(new FetchServices(clock, session,
-        new FetchServices.FetchSettings(500, 1 << 20, 10 << 20, flushBeforeAck, false, 2), NOBODY,
+        new FetchServices.FetchSettings(500, 1 << 20, 10 << 20, flushBeforeAck, false, count), NOBODY,
         _ -> Optional.empty(),
         new AtomicLong(), failures::add, MemoryBudget.unlimited(), EventLoop.NONE,
-        BrokerThrottle.receiving(session.brokerId(), this::image, clock)), () -> image().level(), _ -> {});
+        BrokerThrottle.receiving(session.brokerId(), this::image, clock)), _ -> {});
   }
 
   private MetadataImage image() {

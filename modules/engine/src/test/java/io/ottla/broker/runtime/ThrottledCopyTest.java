@@ -208,16 +208,6 @@ class ThrottledCopyTest extends SteppedBrokers {
   }
 
   @Test
-  void belowLevel4AFollowerSendsNothingThatAnOlderLeaderLacks() {
-    UUID topic = topic(1, 10, 1);
-    addReplica(topic, 2);
-    FetchRequest request = Objects.requireNonNull(rounds(2, 1).next(nowMs));
-    assertThat(request.copyBytes()).isNull();
-    assertThat(request.partitions().getFirst().copyEnd()).isNull();
-    assertThat(send(1, request, 0).join().records().getFirst().remaining()).isEqualTo(10 * BATCH_BYTES);
-  }
-
-  @Test
   @Timeout(30)
   void bothBrokersEndAWaitWhenTheirThrottleIsDue() {
     setRate(10_000);
@@ -226,7 +216,7 @@ class ThrottledCopyTest extends SteppedBrokers {
     for (int step = 0; step < 10 && end(2, topic) == 0; step++) {
       run(STEP_MS);
     }
-    FetchRequest request = Objects.requireNonNull(rounds(2, 1).next(nowMs));
+    FetchRequest request = Objects.requireNonNull(rounds(2, new FetcherId(1, 1)).next(nowMs));
     assertThat(request.copyBytes()).isNull();
     assertThat(request.maxWaitMs()).isBetween(1, 100);
 

@@ -17,9 +17,7 @@ import io.ottla.common.id.TopicIdPartition;
 import io.ottla.common.metadata.ConfigResource;
 import io.ottla.common.metadata.MetadataDelta;
 import io.ottla.common.metadata.MetadataImage;
-import io.ottla.common.metadata.MetadataLevel;
 import io.ottla.common.metadata.MetadataRecord.ConfigRecord;
-import io.ottla.common.metadata.MetadataRecord.FeatureLevel;
 import io.ottla.common.metadata.settings.ConfigKey;
 import io.ottla.common.metadata.settings.TopicConfigs;
 import io.ottla.common.metadata.settings.TopicSettings;
@@ -67,7 +65,7 @@ class TopicLogConfigsTest {
             ? Map.of(key.name(), value)
             : Map.of(TopicConfigs.CLEANUP_POLICY, policy, key.name(), value);
         TopicSettings settings = MetadataImage.EMPTY.settings(own);
-        LogConfig config = TopicLogConfigs.configOf(settings, MetadataLevel.RELEASE_0_3, settings.segmentBytes(),
+        LogConfig config = TopicLogConfigs.configOf(settings, settings.segmentBytes(),
             settings.indexIntervalBytes());
         assertThat(endAfterThreeRecords(config)).as("%s", own).isEqualTo(3);
       }
@@ -75,16 +73,15 @@ class TopicLogConfigsTest {
   }
 
   @Test
-  void aBatchMayExpandToMaxMessageBytesOnceAllBrokersCanReadIt(@TempDir Path root) throws Exception {
+  void aBatchMayExpandToMaxMessageBytes(@TempDir Path root) throws Exception {
     try (TestHost host = new TestHost(root, 1)) {
       MetadataLog metadata = MetadataLog.withBrokers(1);
       TopicIdPartition id = new TopicIdPartition(metadata.create("t", 1, 1), 0);
-      metadata.add(new ConfigRecord(ConfigResource.topic("t"), TopicConfigs.MAX_MESSAGE_BYTES, "52428800"));
       MetadataImage before = metadata.image();
       host.manager.metadata().onDelta(MetadataDelta.between(MetadataImage.EMPTY, before));
       PartitionLog log = host.store.log(id).orElseThrow();
       assertThat(log.config().limits().maxUncompressedBytes()).isEqualTo(16 << 20);
-      metadata.add(new FeatureLevel(MetadataLevel.FEATURE, MetadataLevel.RELEASE_0_3));
+      metadata.add(new ConfigRecord(ConfigResource.topic("t"), TopicConfigs.MAX_MESSAGE_BYTES, "52428800"));
       host.manager.metadata().onDelta(MetadataDelta.between(before, metadata.image()));
       assertThat(log.config().limits().maxUncompressedBytes()).isEqualTo(52_428_800);
     }

@@ -11,7 +11,6 @@ import io.ottla.broker.security.RequestContext;
 import io.ottla.common.error.ErrorCode;
 import io.ottla.common.error.OttlaException;
 import io.ottla.common.metadata.MetadataImage;
-import io.ottla.common.metadata.MetadataLevel;
 import io.ottla.common.metadata.TopicImage;
 import io.ottla.common.metadata.mirror.Mirror;
 import io.ottla.common.metadata.mirror.MirrorTopic;
@@ -62,7 +61,6 @@ public final class MirrorFacade {
   public Saved put(RequestContext context, Mirror wanted) {
     AuthorizedAdmin admin = writer(context);
     MirrorChecks.validate(wanted);
-    admin.requireLevel(MetadataLevel.RELEASE_0_4, "A mirror");
     Mirror old = admin.image().mirrors().all().get(wanted.name());
     String clusterId = old != null && old.source().equals(wanted.source()) ? old.sourceClusterId()
         : sources.call(wanted.source(), old == null ? null : old.sourceClusterId(), PROBE_TIMEOUT_MS,

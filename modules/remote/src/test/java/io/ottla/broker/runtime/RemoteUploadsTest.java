@@ -120,8 +120,8 @@ class RemoteUploadsTest extends SteppedBrokers {
   }
 
   private UUID tiered(int partitions, RemoteOrigin... origins) {
-    if (image.level() < MetadataLevel.RELEASE_0_3) {
-      change(new MetadataRecord.FeatureLevel(MetadataLevel.FEATURE, MetadataLevel.RELEASE_0_3));
+    if (image.level() < MetadataLevel.RELEASE_0_4) {
+      change(new MetadataRecord.FeatureLevel(MetadataLevel.FEATURE, MetadataLevel.RELEASE_0_4));
     }
     UUID topic = topic(partitions, 2, 1);
     change(new RemoteRecord.Topic(topic, RemoteTopic.Kind.TIERED, 2, 2, List.of(origins)));

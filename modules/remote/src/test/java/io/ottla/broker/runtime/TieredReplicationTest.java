@@ -96,7 +96,7 @@ class TieredReplicationTest extends TieredBrokers {
     write(RECORDS);
     run(SETTLE_MS);
     assertThat(Objects.requireNonNull(replica(1).core().leader()).maximalIsr()).contains(2);
-    FetchRequest idle = Objects.requireNonNull(rounds(2, 1).next(nowMs));
+    FetchRequest idle = Objects.requireNonNull(rounds(2, new FetcherId(1, 1)).next(nowMs));
     assertThat(send(1, idle, 0).join().header().partitions()).isEmpty();
   }
 

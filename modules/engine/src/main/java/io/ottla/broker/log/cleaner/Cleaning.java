@@ -295,20 +295,18 @@ public final class Cleaning implements AutoCloseable {
    *     of the log and the next pass continues from there
    * @param maxBytes a further limit for those offset maps together
    * @param hashSeed a secret random number, so that clients cannot choose colliding keys
-   * @param removesMarkers whether all replicas support the removal of transaction markers
    * @param throttler the throttler to which the pass reports its I/O
    * @param records reserves the memory for large compressed batches; if it throws, the pass fails and changes nothing
    *     in the current group of segments
    */
-  public record CleaningLimits(HeapAccount memory, long maxBytes, long hashSeed, boolean removesMarkers,
-      Throttler throttler, RecordMemory records) {
+  public record CleaningLimits(HeapAccount memory, long maxBytes, long hashSeed, Throttler throttler,
+      RecordMemory records) {
     /** A pass can always use the inverse of this number of the memory, even if a pass on a hung disk holds the rest. */
     private static final int MIN_SHARE_DIVISOR = 16;
 
     /** Creates the limits of a deterministic pass that shares its memory with no other pass. */
     public CleaningLimits(long keyMemoryBytes, Throttler throttler) {
-      this(HeapAccount.fixed(keyMemoryBytes), keyMemoryBytes, 0x2545F4914F6CDD1DL, true, throttler,
-          RecordMemory.UNLIMITED);
+      this(HeapAccount.fixed(keyMemoryBytes), keyMemoryBytes, 0x2545F4914F6CDD1DL, throttler, RecordMemory.UNLIMITED);
     }
 
     /** Returns the current size limit of an offset map that has charged {@code ownBytes}. */

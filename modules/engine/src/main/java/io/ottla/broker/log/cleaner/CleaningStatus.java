@@ -29,17 +29,8 @@ public record CleaningStatus(double priority, long dirtyBytes, long overdueMs, b
   /** A batch that has not been compacted, and the index of its segment. */
   private record DirtyBatch(int segment, long offset, long timestamp) {}
 
-  /** Computes the status of a log, without regard to {@link PendingRemovals#oldMarkers}. */
+  /** Computes the status of a log. May read batch headers, concurrently with changes to the log. */
   public static CleaningStatus of(PartitionLog log, long highWatermark, long nowMs) {
-    return of(log, highWatermark, nowMs, false);
-  }
-
-  /**
-   * Computes the status of a log. May read batch headers, concurrently with changes to the log.
-   *
-   * @param removesMarkers whether all replicas support the removal of transaction markers
-   */
-  public static CleaningStatus of(PartitionLog log, long highWatermark, long nowMs, boolean removesMarkers) {
     Compaction compaction = log.config().compaction();
     if (compaction == null) {
       return NONE;
@@ -47,11 +38,11 @@ public record CleaningStatus(double priority, long dirtyBytes, long overdueMs, b
     return log.segments().reading("cannot check whether compaction is due",
         view -> view.segments().length == 0 ? NONE // the log is being reset
             : of(log, compaction, CleaningScope.of(view, compaction, log.cleaned().offset(),
-                log.lastStableOffset(highWatermark), nowMs), nowMs, removesMarkers));
+                log.lastStableOffset(highWatermark), nowMs), nowMs));
   }
 
-  private static CleaningStatus of(PartitionLog log, Compaction compaction, CleaningScope scope, long nowMs,
-      boolean removesMarkers) throws IOException {
+  private static CleaningStatus of(PartitionLog log, Compaction compaction, CleaningScope scope, long nowMs)
+      throws IOException {
     long overdueMs = 0;
     boolean rollDue = false;
     DirtyBatch first = compaction.hasMaxLag() ? firstDirty(scope, scope.firstDirtyOffset()) : null;
@@ -70,8 +61,7 @@ public record CleaningStatus(double priority, long dirtyBytes, long overdueMs, b
     boolean awaitsReplicas = expired && pending.expiryOffset() >= log.deletion().removalHorizon();
     double ratio = scope.dirtyRatio();
     boolean due = (ratio > 0 && ratio >= compaction.minDirtyRatio())
-        || (scope.endIndex() > 0 && ((expired && !awaitsReplicas) || hasExpiredOwner(log, pending)
-            || (removesMarkers && pending.oldMarkers())));
+        || (scope.endIndex() > 0 && ((expired && !awaitsReplicas) || hasExpiredOwner(log, pending) || pending.oldMarkers()));
     return new CleaningStatus(overdueMs > 0 || rollDue ? 1 : due ? ratio : -1, scope.dirtyBytes(), overdueMs, rollDue,
         awaitsReplicas);
   }

@@ -30,7 +30,6 @@ final class RecordFilter {
   private final ProducerHistory producers;
   private final RetainedTransactions transactions;
   private final RecordMemory memory;
-  private final boolean removesMarkers;
   private final long logStartOffset;
   private final long removalHorizon;
   private final TimeInterval now;
@@ -47,7 +46,6 @@ final class RecordFilter {
     this.producers = new ProducerHistory(log, highWatermark);
     this.transactions = new RetainedTransactions(limits.hashSeed());
     this.memory = limits.records();
-    this.removesMarkers = limits.removesMarkers();
     this.logStartOffset = scope.view().logStartOffset();
     this.removalHorizon = log.deletion().removalHorizon();
     this.now = now;
@@ -99,10 +97,6 @@ final class RecordFilter {
   /** As in KIP-534, a marker gets its delete horizon when the last record of its transaction is gone. */
   private @Nullable ByteBuffer filterMarker(RecordBatch marker) {
     if (transactions.end(marker.producerId())) {
-      return marker.bytes();
-    }
-    if (!removesMarkers) {
-      pending = pending.withOldMarkers();
       return marker.bytes();
     }
     if (!isExpired(marker)) {

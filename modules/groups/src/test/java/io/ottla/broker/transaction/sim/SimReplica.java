@@ -197,7 +197,7 @@ final class SimReplica implements BrokerStates {
       ByteBuffer payload) {
     local.onFetchResponse(new LeaderResponse(at.leaderEpoch(), at.fetchOffset(), at.lastFetchedEpoch(),
         source.local.highWatermark(), source.log.logStartOffset(), diverged, trimmed, payload,
-        source.log.deletion().removalHorizon(), true, at.producers()));
+        source.log.deletion().removalHorizon(), at.producers()));
   }
 
   /** Compacts the log if its settings allow that. A leader waits only briefly for a replica outside the ISR. */

@@ -64,7 +64,7 @@ final class CopiedPartition implements Steps {
     services = new CopyServices(new CopyObjects(bucket, new Manifests(bucket, 0, PAGE_OBJECTS), RateLimit.NONE,
         RateLimit.NONE, memory, status, FULL_BYTES), commit -> network.apply(commit), index -> gate.await(index),
         () -> nowMs, () -> nowMs, new Random(1)::nextLong, INTERVAL_MS);
-    replicas.change(new MetadataRecord.FeatureLevel(MetadataLevel.FEATURE, MetadataLevel.RELEASE_0_3));
+    replicas.change(new MetadataRecord.FeatureLevel(MetadataLevel.FEATURE, MetadataLevel.RELEASE_0_4));
     replicas.change(new RemoteRecord.Topic(replicas.id().topicId(), RemoteTopic.Kind.COPY, 1, 1, origins));
     replicas.replicate();
     copy = newCopy();

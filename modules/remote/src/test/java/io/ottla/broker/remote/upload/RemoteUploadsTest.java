@@ -38,7 +38,7 @@ class RemoteUploadsTest {
   private final TransferMemory memory = new TransferMemory(1);
 
   private RemoteUploads uploads() {
-    replicas.change(new MetadataRecord.FeatureLevel(MetadataLevel.FEATURE, MetadataLevel.RELEASE_0_3));
+    replicas.change(new MetadataRecord.FeatureLevel(MetadataLevel.FEATURE, MetadataLevel.RELEASE_0_4));
     replicas.change(new RemoteRecord.Topic(replicas.id().topicId(), RemoteTopic.Kind.TIERED, 1, 1, List.of()));
     FixedView view = new FixedView(1, 1, replicas.image());
     MonotonicClock clock = MonotonicClock.system();
