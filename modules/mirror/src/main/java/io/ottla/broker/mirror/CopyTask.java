@@ -3,7 +3,7 @@ package io.ottla.broker.mirror;
 import io.ottla.broker.mirror.core.BrokerStatus;
 import io.ottla.broker.mirror.core.CopiedTopic;
 import io.ottla.broker.mirror.core.CopyProgress;
-import io.ottla.broker.mirror.core.PartitionCopy;
+import io.ottla.broker.mirror.core.PartitionMirror;
 import io.ottla.broker.mirror.source.SourceMetadata;
 import io.ottla.broker.partition.CopyLeader;
 import io.ottla.common.metadata.MetadataImage;
@@ -29,7 +29,7 @@ final class CopyTask implements CopiedTopic {
 
   private final MirrorTopic topic;
   private final CopyLeader leader;
-  private final PartitionCopy copy;
+  private final PartitionMirror copy;
   private final MirrorServices services;
   private final MirrorMetrics metrics;
   private final Problems problems;
@@ -49,14 +49,14 @@ final class CopyTask implements CopiedTopic {
     this.metrics = metrics;
     this.problems = problems;
     this.createdAtMs = services.view().recordTimeMs();
-    this.copy = new PartitionCopy(new LeaderLog(leader), this);
+    this.copy = new PartitionMirror(new LeaderLog(leader), this);
   }
 
   CopyLeader leader() {
     return leader;
   }
 
-  PartitionCopy copy() {
+  PartitionMirror copy() {
     return copy;
   }
 

@@ -1,7 +1,7 @@
 package io.ottla.broker.mirror;
 
 import io.ottla.broker.mirror.core.Fetched;
-import io.ottla.broker.mirror.core.PartitionCopy;
+import io.ottla.broker.mirror.core.PartitionMirror;
 import io.ottla.broker.mirror.source.SourceLogs;
 import io.ottla.broker.mirror.source.SourceMetadata;
 import io.ottla.broker.runtime.Futures;
@@ -94,7 +94,7 @@ final class Fetcher {
     for (CopyTask task : List.copyOf(tasks)) {
       attempt(task, () -> {
         long offset = task.copy().nextOffset();
-        if (offset != PartitionCopy.WAIT) {
+        if (offset != PartitionMirror.WAIT) {
           ready.put(task, offset);
         }
       });

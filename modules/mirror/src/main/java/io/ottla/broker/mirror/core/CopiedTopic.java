@@ -2,7 +2,7 @@ package io.ottla.broker.mirror.core;
 
 import org.jspecify.annotations.Nullable;
 
-/** The port through which a {@link PartitionCopy} reaches its topic's metadata and its mirror's counters. */
+/** The port through which a {@link PartitionMirror} reaches its topic's metadata and its mirror's counters. */
 public interface CopiedTopic {
   /** @param caughtUpAtMs the topic's last stored catch-up */
   record Tombstones(long retentionMs, long caughtUpAtMs) {}

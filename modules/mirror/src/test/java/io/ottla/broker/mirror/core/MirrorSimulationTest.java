@@ -63,7 +63,7 @@ class MirrorSimulationTest {
     /** Every record that a consumer of the source could see at any time. */
     private final Set<Map.Entry<Long, String>> history = new HashSet<>();
     private final boolean compacts;
-    private PartitionCopy copy;
+    private PartitionMirror copy;
     private int localEpoch;
     private int knownEpoch;
     /** The local records when the source lost its tail, or null. */
@@ -175,7 +175,7 @@ class MirrorSimulationTest {
       }
       try {
         long offset = copy.nextOffset();
-        if (offset == PartitionCopy.WAIT) {
+        if (offset == PartitionMirror.WAIT) {
           return;
         }
         int epoch = source.leaderEpoch;
@@ -215,7 +215,7 @@ class MirrorSimulationTest {
       localEpoch = replicas.leader().epoch();
       knownEpoch = source.leaderEpoch;
       LocalLog log = new LeaderLog(replicas.leader());
-      copy = new PartitionCopy(log, new RecordingTopic()) {
+      copy = new PartitionMirror(log, new RecordingTopic()) {
         @Override
         public void interrupt() {
           if (bug != Bug.NO_CHECK_AFTER_A_LEADER_CHANGE) {

@@ -15,7 +15,7 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>One thread at a time may use an instance. Any thread may call {@link #progress}.
  */
-public class PartitionCopy {
+public class PartitionMirror {
   /** The result of {@link #nextOffset} while the copy waits for its followers or has diverged. */
   public static final long WAIT = -1;
   /** Each placeholder of 2^31 offsets takes a segment, so a long range is skipped in steps. */
@@ -49,7 +49,7 @@ public class PartitionCopy {
   private long caughtUpAtMs = UNKNOWN;
   private volatile CopyProgress progress = CopyProgress.NONE;
 
-  public PartitionCopy(LocalLog log, CopiedTopic topic) {
+  public PartitionMirror(LocalLog log, CopiedTopic topic) {
     this.log = log;
     this.topic = topic;
   }

@@ -13,12 +13,12 @@ import java.util.List;
 import java.util.stream.LongStream;
 import org.junit.jupiter.api.Test;
 
-class PartitionCopyTest {
+class PartitionMirrorTest {
   private static final Expansion EXPANSION = Expansion.upTo(0);
 
   private final CompactedReplicas replicas = new CompactedReplicas();
   private final RecordingTopic topic = new RecordingTopic();
-  private final PartitionCopy copy = new PartitionCopy(new LeaderLog(replicas.leader()), topic);
+  private final PartitionMirror copy = new PartitionMirror(new LeaderLog(replicas.leader()), topic);
 
   private static ByteBuffer batch(long offset, String... records) {
     return Batches.stamped(Batches.keyed(Compression.NONE, Batches.NOW, records), offset, 50);
@@ -37,7 +37,7 @@ class PartitionCopyTest {
   @Test
   void aPartitionFetchesAgainOnlyAfterItsAppendIsCommitted() {
     receive(1, 2, batch(0, "a=1"));
-    assertThat(copy.nextOffset()).isEqualTo(PartitionCopy.WAIT);
+    assertThat(copy.nextOffset()).isEqualTo(PartitionMirror.WAIT);
     assertThat(next()).isEqualTo(1);
     assertThat(topic.bytes).isEqualTo(batch(0, "a=1").remaining());
   }
@@ -89,7 +89,7 @@ class PartitionCopyTest {
     copy.onOutOfRange(next(), 0, 1);
     assertThat(copy.progress().diverged()).isTrue();
     copy.interrupt();
-    assertThat(next()).isEqualTo(PartitionCopy.WAIT);
+    assertThat(next()).isEqualTo(PartitionMirror.WAIT);
   }
 
   @Test
