@@ -295,12 +295,12 @@ public final class SteppedBroker {
 
   /** Looks whether ISR changes are due. */
   public void checkIsr() {
-    manager.hosted().forEach(LocalReplica::checkIsr);
+    manager.hosted().forEach(replica -> replica.isr().check());
   }
 
   /** The process stood still (P25). */
   public void onOwnStall() {
-    manager.hosted().forEach(LocalReplica::onOwnStall);
+    manager.hosted().forEach(replica -> replica.isr().onOwnStall());
   }
 
   /** Proposals to send now, null for none. */

@@ -160,7 +160,7 @@ public final class ConsumerReads {
     return replica.lock().unlessStalled(DirectoryIo.LONG_STALL_MS, () -> {
       FollowerReplica follower = follower();
       if (follower != null) {
-        replica.onFollowerRead();
+        replica.following().onRead();
         return committed(follower.leaderEpoch(), true, true);
       }
       LeaderReplica leader = replica.requireLeader();
@@ -178,7 +178,7 @@ public final class ConsumerReads {
   }
 
   private @Nullable FollowerReplica follower() {
-    return choice == ReplicaChoice.NEAREST ? replica.readableFollower() : null;
+    return choice == ReplicaChoice.NEAREST ? replica.following().readableRole() : null;
   }
 
   private boolean hasRole() {

@@ -111,7 +111,7 @@ public final class CopyLeader {
     if (decision instanceof AppendDecision.Rejected(ErrorCode code, String message)) {
       throw new OttlaException(code, message);
     }
-    replica.flushIfDue();
+    replica.flusher().flushIfDue();
   }
 
   /** Raises the log start to a committed offset, and returns whether all electable replicas have adopted it. */

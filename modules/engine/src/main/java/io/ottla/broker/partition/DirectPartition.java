@@ -313,7 +313,7 @@ public final class DirectPartition {
 
   /** Requests the flush of the earlier appends, and returns immediately. */
   public void flush() {
-    replica.flushIfDue();
+    replica.flusher().flushIfDue();
   }
 
   /**

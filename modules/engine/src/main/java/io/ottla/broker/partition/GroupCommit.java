@@ -27,9 +27,9 @@ public final class GroupCommit {
       if (replica.serves() && replica.log().durableOffset() < replica.log().logEndOffset()) {
         byDir.computeIfAbsent(replica.dir(), _ -> new ArrayList<>()).add(replica);
       } else if (replica.context().flushBeforeAck()) {
-        replica.onDurable();
+        replica.flusher().onDurable();
       } else {
-        replica.flush();
+        replica.flusher().flush();
       }
     }
     byDir.forEach(GroupCommit::flush);
@@ -37,7 +37,7 @@ public final class GroupCommit {
 
   private static void flush(LogDir dir, List<LocalReplica> replicas) {
     if (!replicas.getFirst().context().flushBeforeAck()) {
-      dir.store().concurrently(replicas, LocalReplica::flush);
+      dir.store().concurrently(replicas, replica -> replica.flusher().flush());
       return;
     }
     Map<PartitionLog, LocalReplica> byLog = LinkedHashMap.newLinkedHashMap(replicas.size());
@@ -45,9 +45,9 @@ public final class GroupCommit {
     long startNanos = System.nanoTime();
     try {
       dir.store().commit(byLog.keySet(), journaled -> {
-        replicas.getFirst().recordFlushTime(System.nanoTime() - startNanos);
-        journaled.forEach(log -> Objects.requireNonNull(byLog.get(log)).onDurable());
-      }, log -> Objects.requireNonNull(byLog.get(log)).flush());
+        replicas.getFirst().flusher().recordFlushTime(System.nanoTime() - startNanos);
+        journaled.forEach(log -> Objects.requireNonNull(byLog.get(log)).flusher().onDurable());
+      }, log -> Objects.requireNonNull(byLog.get(log)).flusher().flush());
     } catch (LogFailedException e) {
       replicas.stream().filter(LocalReplica::serves).findFirst().ifPresent(any -> any.failed(e));
     }

@@ -77,7 +77,7 @@ public final class GuardedPartition {
       replica.log().guards().admit(guard);
       return partition.appendLocked(sent, batch, nowMs, -1, own -> own.append(batch, -1, context.clock().forRecords()));
     });
-    replica.flushIfDue();
+    replica.flusher().flushIfDue();
     return result;
   }
 

@@ -95,7 +95,7 @@ final class LocalLeadership implements Leadership {
         case AppendDecision.Rejected(ErrorCode code, String message) -> throw new OttlaException(code, message);
       };
     }));
-    replica.flushIfDue();
+    replica.flusher().flushIfDue();
     return end;
   }
 

@@ -4,12 +4,14 @@ import io.ottla.broker.log.LogClosedException;
 import io.ottla.broker.log.LogFailedException;
 import io.ottla.broker.log.PartitionLog;
 import io.ottla.broker.log.producer.ProducerCursor;
+import io.ottla.broker.partition.ReplicaSnapshot.Role;
+import io.ottla.broker.partition.ReplicaState.Following;
+import io.ottla.broker.partition.ReplicaState.Known;
+import io.ottla.broker.partition.ReplicaState.Leading;
+import io.ottla.broker.partition.ReplicaState.Stopped;
+import io.ottla.broker.partition.ReplicaState.Unassigned;
 import io.ottla.broker.replica.FollowerReplica;
-import io.ottla.broker.replica.FollowerStep;
-import io.ottla.broker.replica.IsrProposal;
-import io.ottla.broker.replica.IsrProposalResult;
 import io.ottla.broker.replica.LeaderReplica;
-import io.ottla.broker.replica.LeaderResponse;
 import io.ottla.broker.replica.PartitionReplica;
 import io.ottla.broker.replica.PartitionView;
 import io.ottla.broker.replica.ReplicaInvariantException;
@@ -23,7 +25,7 @@ import io.ottla.common.process.NodeThreads;
 import java.nio.ByteBuffer;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicInteger;
-import java.util.function.Consumer;
+import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.LongPredicate;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -32,16 +34,17 @@ import org.slf4j.LoggerFactory;
 
 /**
  * This broker's replica of one partition. One lock guards its log and its role, which are changed by metadata updates,
- * appends, fetches and flushes.
+ * appends, fetches and flushes. Its {@link ReplicaState} determines whether it serves requests, and can be read without
+ * the lock. {@link LocalFollower}, {@link IsrChecks} and {@link ReplicaFlusher} do its replication work.
  *
- * <p>As soon as its log or log directory fails, the replica stops acknowledging appends and serving reads and fetches,
- * regardless of the metadata. A violated invariant stops the process.
+ * <p>A disk can block the holder of the lock indefinitely, so two events take effect without it, regardless of the
+ * role. When its log or log directory fails, the replica stops acknowledging appends and serving reads and fetches.
+ * When a newer leader epoch is {@linkplain #metadataDeferred deferred}, it stops serving clients. A violated invariant
+ * stops the process.
  */
 public final class LocalReplica {
   private static final Logger LOG = LoggerFactory.getLogger(LocalReplica.class);
   private static final int NO_EPOCH = -1;
-  /** How long a follower counts as having consumers after a read. A waiting consumer reads again within this time. */
-  private static final long READERS_MS = 10_000;
 
   private final TopicIdPartition id;
   private final String topic;
@@ -51,41 +54,25 @@ public final class LocalReplica {
   private final PartitionContext context;
   private final ReplicaLock lock;
   private final Waiters waiters;
-  private final UnflushedAge unflushed;
-  private volatile boolean closed;
-  private volatile boolean offline;
-  private volatile boolean wasInSync;
-  /** The metadata of the current role, or null before the first role. Written under the lock. */
-  private volatile @Nullable PartitionView applied;
-  private volatile boolean hasLeader;
+  private final LocalFollower following;
+  private final IsrChecks isr;
+  private final ReplicaFlusher flusher;
+  /** Changed under the lock, except by a storage failure. Each change is atomic, so that none undoes that failure. */
+  private final AtomicReference<ReplicaState> state = new AtomicReference<>(new Unassigned());
+  private final AtomicInteger removalHolds = new AtomicInteger();
   /**
    * The highest leader epoch seen. Written under the lock before {@link #serves} is checked, so that {@link #goOffline}
    * never returns too low an epoch.
    */
   private volatile int newestLeaderEpoch = NO_EPOCH;
   private volatile int deferredLeaderEpoch = NO_EPOCH;
-  /** See {@link #fenceForAdoption}. Guarded by the lock. */
-  private int adoptingEpoch = NO_EPOCH;
-  /** The log end offset at the start of the current role. Written under the lock. */
-  private volatile long roleStartOffset;
-  /** Whether the last fetch response was rejected because the disk is full. Guarded by the lock. */
-  private boolean diskFull;
-  /** Whether the last metadata update failed, so that the role may be wrong. Guarded by the lock. */
-  private boolean roleUnknown;
   /** Written under the lock. */
-  private volatile boolean leads;
-  /** Written under the lock. */
-  private volatile boolean awaitsProducers;
-  /** The lag of the slowest follower at the last ISR check, or 0 if this replica is not the leader. */
-  private volatile long followerLag;
-  /**
-   * Whether ISR checks can be skipped: the last check found all followers fully caught up, and nothing has changed
-   * since. Written under the lock.
-   */
-  private volatile boolean idle;
-  /** Until when this follower counts as having consumers. Guarded by the lock. */
-  private long readersUntilMs = Long.MIN_VALUE;
-  private final AtomicInteger removalHolds = new AtomicInteger();
+  private volatile CatchUp catchUp = CatchUp.NO_LEADER;
+
+  /** The progress towards the first membership in the ISR since the process started, which readiness waits for. */
+  private enum CatchUp {
+    NO_LEADER, IN_PROGRESS, DONE
+  }
 
   /** Creates a replica that has no role until {@link #apply} is called. */
   public LocalReplica(TopicIdPartition id, String topic, LogDir dir, PartitionLog log, PartitionReplica core,
@@ -98,7 +85,9 @@ public final class LocalReplica {
     this.context = context;
     this.waiters = new Waiters(core);
     this.lock = new ReplicaLock(dir.io(), waiters);
-    this.unflushed = new UnflushedAge(log);
+    this.following = new LocalFollower(this, context);
+    this.isr = new IsrChecks(this, context);
+    this.flusher = new ReplicaFlusher(this, log, dir, context);
   }
 
   // ---- metadata
@@ -111,9 +100,98 @@ public final class LocalReplica {
     return apply(view, () -> core.apply(view, context.clock().millis()));
   }
 
+  private Transition apply(PartitionView view, Supplier<Transition> change) {
+    Transition transition;
+    lock.lock();
+    try {
+      newestLeaderEpoch = Math.max(newestLeaderEpoch, view.state().leaderEpoch());
+      if (!serves()) {
+        return Transition.IGNORED;
+      }
+      catchUp = wasInSync() || isInSync(view) ? CatchUp.DONE
+          : view.state().hasLeader() ? CatchUp.IN_PROGRESS : CatchUp.NO_LEADER;
+      transition = applyLocked(view, change);
+    } catch (LogFailedException e) {
+      failed(e);
+      return Transition.IGNORED;
+    } catch (LogClosedException e) {
+      return Transition.IGNORED;
+    } catch (RuntimeException e) {
+      state.updateAndGet(ReplicaState::onMetadataFailed);
+      waiters.abandon("this broker cannot apply the metadata of the partition");
+      throw e;
+    } finally {
+      lock.unlock();
+    }
+    if (transition == Transition.BECAME_LEADER && context.flushBeforeAck()) {
+      context.flusher().accept(this);
+    }
+    return transition;
+  }
+
+  private Transition applyLocked(PartitionView view, Supplier<Transition> change) {
+    LeaderReplica before = core.leader();
+    boolean led = before != null;
+    int isrBefore = before == null ? 0 : before.view().state().isr().size();
+    long endBefore = log.logEndOffset();
+    Transition transition = change.get();
+    state.updateAndGet(
+        now -> transition == Transition.IGNORED ? now.onMetadataIgnored() : now.onMetadataApplied(core, view));
+    if (log.logEndOffset() != endBefore) {
+      LOG.warn("event=log_reset_to_remote_end partition={} topic={} leo={} was={}", id, topic, log.logEndOffset(),
+          endBefore);
+    }
+    settle();
+    switch (transition) {
+      case IGNORED -> {
+      }
+      case UPDATED -> {
+        if (led && view.state().isr().size() != isrBefore) {
+          context.observer().isrChanged(isrBefore, view.state().isr().size());
+        } else if (!led && !isInSync(view)) {
+          following.releaseReaders();
+        }
+      }
+      case BECAME_LEADER, BECAME_FOLLOWER, BECAME_IDLE -> {
+        if (led) {
+          waiters.abandon("the leadership ended before the records were acknowledged");
+        } else {
+          following.releaseReaders();
+        }
+        LOG.info(
+            "event=role partition={} topic={} role={} leader={} leaderEpoch={} partitionEpoch={} isr={} leo={} hw={}",
+            id, topic, transition, view.state().leader(), view.state().leaderEpoch(), view.state().partitionEpoch(),
+            view.state().isr(), log.logEndOffset(), core.highWatermark());
+      }
+    }
+    return transition;
+  }
+
+  /**
+   * Records that a metadata update was deferred because the disk is stalled, so that clients are no longer served in an
+   * older leader epoch, and ends the requests that wait in it. Takes no lock.
+   */
+  public void metadataDeferred(int leaderEpoch) {
+    boolean newer = leaderEpoch > deferredLeaderEpoch;
+    deferredLeaderEpoch = leaderEpoch;
+    if (newer && isSuperseded()) {
+      List<Runnable> completions = waiters.abandonWithoutLock();
+      // A completion can need the lock, which a hung write may hold.
+      completions.forEach(completion -> NodeThreads.startVirtual("ottla-stalled", completion));
+    }
+  }
+
+  /** Returns whether deferred metadata has ended the leader epoch of this replica's role. Takes no lock. */
+  boolean isSuperseded() {
+    return deferredLeaderEpoch > newestLeaderEpoch;
+  }
+
+  // ---- leaders that wait for the bucket
+
   /** See {@link PartitionReplica#awaitingProducers}. Takes no lock. */
   public @Nullable PartitionView awaitingProducers() {
-    return awaitsProducers && serves() ? applied : null;
+    ReplicaState now = state();
+    return now.awaitsProducers() && dir.isOnline() ? now.view() : null;
   }
 
   /** See {@link PartitionReplica#stageRemoteProducers}. The failure rules of the log apply. */
@@ -132,232 +210,34 @@ public final class LocalReplica {
     });
   }
 
-  private Transition apply(PartitionView view, Supplier<Transition> change) {
-    Transition transition;
-    lock.lock();
-    try {
-      newestLeaderEpoch = Math.max(newestLeaderEpoch, view.state().leaderEpoch());
-      if (!serves()) {
-        return Transition.IGNORED;
-      }
-      wasInSync |= isInSync(view);
-      hasLeader = view.state().hasLeader();
-      roleUnknown = false;
-      transition = applyLocked(view, change);
-      leads = core.leader() != null;
-      awaitsProducers = core.awaitingProducers() != null;
-    } catch (LogFailedException e) {
-      failed(e);
-      return Transition.IGNORED;
-    } catch (LogClosedException e) {
-      return Transition.IGNORED;
-    } catch (RuntimeException e) {
-      roleUnknown = true;
-      leads = false;
-      waiters.abandon("this broker cannot apply the metadata of the partition");
-      throw e;
-    } finally {
-      lock.unlock();
-    }
-    if (transition == Transition.BECAME_LEADER && context.flushBeforeAck()) {
-      context.flusher().accept(this);
-    }
-    return transition;
-  }
-
-  private Transition applyLocked(PartitionView view, Supplier<Transition> change) {
-    LeaderReplica before = core.leader();
-    boolean led = before != null;
-    int isrBefore = before == null ? 0 : before.view().state().isr().size();
-    long endBefore = log.logEndOffset();
-    Transition transition = change.get();
-    if (transition != Transition.IGNORED) {
-      applied = view;
-    }
-    if (log.logEndOffset() != endBefore) {
-      LOG.warn("event=log_reset_to_remote_end partition={} topic={} leo={} was={}", id, topic, log.logEndOffset(),
-          endBefore);
-    }
-    settle();
-    if (transition == Transition.UPDATED && led && view.state().isr().size() != isrBefore) {
-      context.observer().isrChanged(isrBefore, view.state().isr().size());
-    }
-    boolean newRole = transition != Transition.IGNORED && transition != Transition.UPDATED;
-    if (led && newRole) {
-      waiters.abandon("the leadership ended before the records were acknowledged");
-    } else if (!led && transition != Transition.IGNORED && (newRole || !isInSync(view))) {
-      readersUntilMs = Long.MIN_VALUE;
-      waiters.releaseConsumers("the follower has a new leader or is no longer in sync");
-    }
-    if (newRole) {
-      roleStartOffset = log.logEndOffset();
-      LOG.info(
-          "event=role partition={} topic={} role={} leader={} leaderEpoch={} partitionEpoch={} isr={} leo={} hw={}",
-          id, topic, transition, view.state().leader(), view.state().leaderEpoch(), view.state().partitionEpoch(),
-          view.state().isr(), log.logEndOffset(), core.highWatermark());
-    }
-    return transition;
-  }
-
-  // ---- following a leader
-
-  /** Returns the position for the next fetch from the given leader, or null if this replica does not follow it. */
-  public FollowerReplica.@Nullable Position positionFor(int leaderId) {
+  /**
+   * Rejects clients until the remote log is verified or the leader epoch ends, so that the log can be reset to the end
+   * of an adopted manifest. Returns false if the log has changed since the caller compared it with the manifest.
+   */
+  public boolean fenceForAdoption(int leaderEpoch, long logEndOffset) {
     return lock.call(() -> {
-      FollowerReplica follower = follower();
-      return follower == null || follower.leader() != leaderId ? null : follower.position();
-    });
-  }
-
-  /** Returns whether consumers have recently read from this follower. The caller must hold the lock. */
-  public boolean hasReaders() {
-    return readersUntilMs != Long.MIN_VALUE && context.clock().millis() < readersUntilMs;
-  }
-
-  /** Predicts whether {@link #onFetchResponse} will flush files of this log. A wrong result only costs time. */
-  public boolean needsOwnFlush(LeaderResponse response) {
-    return guarded(false, () -> {
-      FollowerReplica follower = follower();
-      return follower != null
-          && (follower.changesMoreThanTail(response) || log.appender().mayFlushAsFollower(response.batches()));
-    });
-  }
-
-  /** Applies a fetch response: appends to, truncates or resets the log. */
-  public FollowerStep onFetchResponse(LeaderResponse response) {
-    return guarded(FollowerStep.BACK_OFF, () -> {
-      FollowerReplica follower = follower();
-      try {
-        FollowerStep step = follower == null ? FollowerStep.STALE : follower.onFetchResponse(response);
-        diskFull = false;
-        if (step == FollowerStep.RESET) {
-          LOG.warn("event=replica_missed_removals partition={} topic={} leo={} removalHorizon={} "
-              + "effect=\"the log is copied again\"", id, topic, response.fetchOffset(), response.removalHorizon());
-        }
-        return step;
-      } catch (OttlaException e) {
-        boolean full = e.code() == ErrorCode.STORAGE_FULL;
-        if (!full || !diskFull) { // log only the first of the retries: the broker's own log may be on the same disk
-          LOG.error("event=fetched_records_refused partition={} epoch={} offset={} code={} reason=\"{}\"", id,
-              response.leaderEpoch(), response.fetchOffset(), e.code(), e.getMessage());
-        }
-        diskFull = full;
-        return FollowerStep.BACK_OFF;
-      } finally {
-        settle();
+      LeaderReplica leader = currentLeader();
+      boolean unchanged = leader != null && leader.leaderEpoch() == leaderEpoch && log.logEndOffset() == logEndOffset;
+      if (unchanged) {
+        state.updateAndGet(ReplicaState::onAdoptionStarted);
       }
+      return unchanged;
     });
   }
 
-  /** See {@link io.ottla.broker.replica.ReplicaCopy#end}. */
-  public @Nullable Long copyEnd() {
-    return lock.<@Nullable Long>call(() -> core.copy().end());
+  /**
+   * Returns whether this leader of an unverified log rejects appends, which could take the offsets of uploaded records.
+   * After its first append, a leader never resets its log, so further appends displace nothing more. Takes no lock.
+   */
+  public boolean awaitsAdoption() {
+    return state() instanceof Leading leading && awaitsAdoption(leading);
   }
 
-  public void onCopyEndAssigned(long offset) {
-    lock.run(() -> core.copy().onAssigned(offset, log.logEndOffset()));
+  private boolean awaitsAdoption(Leading leading) {
+    return leading.view().awaitsAdoption() && log.logEndOffset() == leading.startOffset();
   }
 
-  // ---- ISR
-
-  void onSentOutsideIsr(int follower, int bytes) {
-    lock.runOrDefer(() -> asLeader(leader -> leader.copies().onSent(follower, bytes)));
-  }
-
-  public void checkIsr() {
-    followerLag = 0;
-    if (!leads || idle) {
-      return;
-    }
-    lock.tryRun(() -> asLeader(leader -> {
-      propose(leader);
-      followerLag = leader.followerLag();
-      idle = leader.isIdle();
-    }));
-  }
-
-  void propose(LeaderReplica leader) {
-    leader.propose(context.brokers(), context.clock().millis())
-        .ifPresent(proposal -> context.isr().accept(this, proposal));
-  }
-
-  public void onProposalResult(IsrProposal proposal, IsrProposalResult result) {
-    lock.runOrDefer(() -> asLeader(leader -> {
-      leader.onProposalResult(proposal, result);
-      settle();
-    }));
-  }
-
-  /** Resets the followers' lag timers after this process was paused, because they could not fetch meanwhile. */
-  public void onOwnStall() {
-    lock.tryRun(() -> asLeader(leader -> leader.onOwnStall(context.clock().millis())));
-  }
-
-  // ---- flushes and other work on the log
-
-  /** Flushes the log's segment and completes the requests that waited for the flush. */
-  public void flush() {
-    flushAndComplete(() -> {
-      long durable = log.durableOffset();
-      long startNanos = System.nanoTime();
-      if (log.flush() > durable) {
-        dir.offsetsMoved();
-        recordFlushTime(System.nanoTime() - startNanos);
-      }
-    });
-  }
-
-  void recordFlushTime(long nanos) {
-    dir.flushLoop().recordFlushTime(nanos);
-    context.observer().flushed(dir.name(), nanos);
-  }
-
-  /** Completes the requests whose appends the journal has made durable. */
-  void onDurable() {
-    flushAndComplete(dir::offsetsMoved);
-  }
-
-  PartitionContext context() {
-    return context;
-  }
-
-  private void flushAndComplete(Runnable flush) {
-    if (!serves()) {
-      return;
-    }
-    try {
-      flush.run();
-      lock.run(() -> {
-        LeaderReplica leader = leader();
-        if (leader == null) {
-          releaseLastAppend();
-        } else {
-          leader.onFlushed();
-          settle();
-        }
-      });
-    } catch (LogFailedException e) {
-      failed(e);
-    } catch (ReplicaInvariantException e) {
-      context.fatal().accept(e);
-    } catch (LogClosedException e) {
-      // No request waits for this flush any more.
-    }
-  }
-
-  /** Requests a flush after an append if acknowledgements wait for one, or if {@code flush.messages} is reached. */
-  public void flushIfDue() {
-    if (context.flushBeforeAck() || log.isFlushDue()) {
-      context.flusher().accept(this);
-    }
-  }
-
-  /** Requests a flush if {@code flush.ms} has elapsed and acknowledgements do not wait for flushes. */
-  public void flushIfOld() {
-    if (!context.flushBeforeAck() && serves() && unflushed.isFlushDue(context.clock().millis())) {
-      context.flusher().accept(this);
-    }
-  }
+  // ---- maintenance of the log
 
   /** Runs background maintenance on the log, and handles a full disk, a log failure or a concurrent close. */
   public void maintain(String work, Runnable action) {
@@ -392,7 +272,7 @@ public final class LocalReplica {
   /** See {@link PartitionReplica#advanceRemovalHorizon}. A leader reports the new horizon to its followers. */
   public void advanceRemovalHorizon(long absenceMs) {
     lock.run(() -> {
-      if (serves() && !roleUnknown && removalHolds.get() == 0
+      if (state() instanceof Known && dir.isOnline() && removalHolds.get() == 0
           && core.advanceRemovalHorizon(context.clock().millis(), absenceMs)) {
         waiters.wakeFetchesSoon();
       }
@@ -410,7 +290,7 @@ public final class LocalReplica {
   /** Takes the replica or its whole directory offline, immediately and permanently. The caller may hold the lock. */
   void failed(LogFailedException e) {
     if (e.scope() == LogFailedException.Scope.REPLICA) {
-      offline = true;
+      state.updateAndGet(ReplicaState::onStorageFailed);
     }
     context.logFailures().accept(this, e);
   }
@@ -421,7 +301,7 @@ public final class LocalReplica {
    * @return the highest leader epoch in which this replica may have reported its log to other brokers
    */
   public int goOffline() {
-    offline = true;
+    state.updateAndGet(ReplicaState::onStorageFailed);
     return newestLeaderEpoch;
   }
 
@@ -438,7 +318,7 @@ public final class LocalReplica {
   /** Stops serving requests. Called when the replica is deleted or the broker stops. */
   public void close() {
     lock.run(() -> {
-      closed = true;
+      state.updateAndGet(ReplicaState::onClosed);
       abandon("the partition was closed before the records were acknowledged");
     });
     context.observer().closed(topic);
@@ -446,37 +326,28 @@ public final class LocalReplica {
 
   // ---- status
 
-  /**
-   * A consistent snapshot of this replica.
-   *
-   * @param role LEADER, FOLLOWER or OFFLINE
-   * @param logStartOffset see {@link #logStart}
-   */
-  public record Snapshot(String role, int leaderEpoch, long logStartOffset, long highWatermark, long durableOffset,
-      long logEndOffset) {}
-
   /** Returns the log start offset that clients see, which is below the local start if the bucket has records. */
   public long logStart() {
     long localStart = log.logStartOffset(); // read first: it advances only after the metadata that allows that
-    PartitionView view = applied;
+    PartitionView view = state().view();
     return view == null ? localStart : view.logStart(localStart);
   }
 
   /** Returns the committed state of the partition's log in the bucket, or null if it is not tiered. Takes no lock. */
   public @Nullable RemoteLog remote() {
-    PartitionView view = applied;
+    PartitionView view = state().view();
     return view == null ? null : view.remote();
   }
 
   /** See {@link PartitionView#downloading}. Such a replica serves no clients, and is not compacted. Takes no lock. */
   public boolean isDownloading() {
-    PartitionView view = applied;
+    PartitionView view = state().view();
     return view != null && view.downloading();
   }
 
   /** See {@link PartitionView#uploadedEnd}. Takes no lock. */
   public long uploadedEnd() {
-    PartitionView view = applied;
+    PartitionView view = state().view();
     return view == null ? 0 : view.uploadedEnd();
   }
 
@@ -495,35 +366,11 @@ public final class LocalReplica {
     });
   }
 
-  /**
-   * Rejects clients until the remote log is verified or the leader epoch ends, so that the log can be reset to the end
-   * of an adopted manifest. Returns false if the log has changed since the caller compared it with the manifest.
-   */
-  public boolean fenceForAdoption(int leaderEpoch, long logEndOffset) {
-    return lock.call(() -> {
-      LeaderReplica leader = currentLeader();
-      boolean unchanged = leader != null && leader.leaderEpoch() == leaderEpoch && log.logEndOffset() == logEndOffset;
-      if (unchanged) {
-        adoptingEpoch = leaderEpoch;
-      }
-      return unchanged;
-    });
-  }
-
-  /**
-   * Returns whether this leader of an unverified log rejects appends, which could take the offsets of uploaded records.
-   * After its first append, a leader never resets its log, so further appends displace nothing more. Takes no lock.
-   */
-  public boolean awaitsAdoption() {
-    PartitionView view = applied;
-    return view != null && view.awaitsAdoption() && leads && log.logEndOffset() == roleStartOffset;
-  }
-
-  public Snapshot snapshot() {
+  public ReplicaSnapshot snapshot() {
     return lock.call(() -> {
       ReplicaRole role = core.role();
-      String name = leader() != null ? "LEADER" : follower() != null ? "FOLLOWER" : "OFFLINE";
-      return new Snapshot(name, role == null ? NO_EPOCH : role.leaderEpoch(), logStart(),
+      Role reported = leader() != null ? Role.LEADER : follower() != null ? Role.FOLLOWER : Role.OFFLINE;
+      return new ReplicaSnapshot(reported, role == null ? NO_EPOCH : role.leaderEpoch(), logStart(),
           core.highWatermark(), log.durableOffset(), log.logEndOffset());
     });
   }
@@ -548,6 +395,27 @@ public final class LocalReplica {
     return dir;
   }
 
+  public LocalFollower following() {
+    return following;
+  }
+
+  public IsrChecks isr() {
+    return isr;
+  }
+
+  public ReplicaFlusher flusher() {
+    return flusher;
+  }
+
+  PartitionContext context() {
+    return context;
+  }
+
+  /** Returns the state, which does not reflect a failure of the log directory until {@link #goOffline} is called. */
+  ReplicaState state() {
+    return state.get();
+  }
+
   /** Returns the replication state machine. The caller must hold the lock, except in a single-threaded simulation. */
   public PartitionReplica core() {
     return core;
@@ -555,7 +423,7 @@ public final class LocalReplica {
 
   /** Returns whether the applied metadata lists this replica in the ISR. Takes no lock. */
   public boolean isInIsr() {
-    PartitionView view = applied;
+    PartitionView view = state().view();
     return view != null && isInSync(view);
   }
 
@@ -565,12 +433,12 @@ public final class LocalReplica {
 
   /** Returns whether this replica has been in the ISR at any time since the process started. */
   public boolean wasInSync() {
-    return wasInSync;
+    return catchUp == CatchUp.DONE;
   }
 
   /** Returns whether the partition has a leader and this replica has not been in the ISR since the process started. */
   public boolean isCatchingUp() {
-    return !wasInSync && hasLeader;
+    return catchUp == CatchUp.IN_PROGRESS;
   }
 
   /** Returns the first offset that is not known to be committed. */
@@ -580,58 +448,42 @@ public final class LocalReplica {
 
   /** Returns whether this replica is the leader and is in service. Takes no lock. */
   public boolean leads() {
-    return leads && serves() && !isSuperseded();
-  }
-
-  /** Returns the slowest follower's lag in records, up to 500 ms old, or 0 if this replica is not the leader. */
-  public long followerLag() {
-    return followerLag;
+    return state() instanceof Leading && dir.isOnline() && !isSuperseded();
   }
 
   /** Returns whether this replica is in service: it is neither closed nor offline, and its log directory is online. */
   public boolean serves() {
-    return !closed && !offline && dir.isOnline();
+    return !(state() instanceof Stopped) && dir.isOnline();
   }
 
   // ---- under the lock
 
+  /** Returns the leader role, or null if this replica does not lead or is out of service. */
   @Nullable
   LeaderReplica leader() {
-    return serves() && !roleUnknown ? core.leader() : null;
+    return state() instanceof Leading leading && dir.isOnline() ? leading.role() : null;
   }
 
   /** Returns the leader role, or null if this replica does not lead or unapplied metadata has a newer leader epoch. */
   @Nullable
   LeaderReplica currentLeader() {
     LeaderReplica leader = leader();
-    return leader == null || leader.leaderEpoch() < deferredLeaderEpoch ? null : leader;
+    return leader != null && isCurrent(leader) ? leader : null;
   }
 
-  private @Nullable FollowerReplica follower() {
-    return serves() && !roleUnknown ? core.follower() : null;
-  }
-
-  /**
-   * Returns the follower role if it may serve consumers, or else null. The lease shows that the ISR in the metadata is
-   * current. A follower that is cut off from an idle leader stays in the ISR, but may miss the last high watermark.
-   * A follower with a hung disk also stays in the ISR of an idle partition.
-   */
+  /** Returns the follower role, or null if this replica does not follow a leader or is out of service. */
   @Nullable
-  FollowerReplica readableFollower() {
-    FollowerReplica follower = follower();
-    return follower != null && follower.leaderEpoch() >= deferredLeaderEpoch && isInSync(follower.view())
-        && context.session().leaseValid() && context.brokers().isResponding(follower.leader()) && !dir.isHung()
-        && !isDownloading() && !context.brokers().isAvoided(context.session().brokerId())
-            ? follower
-            : null;
+  FollowerReplica follower() {
+    return state() instanceof Following now && dir.isOnline() ? now.role() : null;
   }
 
-  private boolean isInSync(PartitionView view) {
+  /** Returns whether no deferred metadata has a newer leader epoch than this role. */
+  boolean isCurrent(ReplicaRole role) {
+    return role.leaderEpoch() >= deferredLeaderEpoch;
+  }
+
+  boolean isInSync(PartitionView view) {
     return view.state().isr().contains(context.session().brokerId());
-  }
-
-  void onFollowerRead() {
-    readersUntilMs = context.clock().millis() + READERS_MS;
   }
 
   /**
@@ -639,38 +491,45 @@ public final class LocalReplica {
    * catch up with the metadata, even for requests that arrived during the pause.
    */
   LeaderReplica requireLeader() {
+    return requireLeading().role();
+  }
+
+  /** Like {@link #requireLeader}, for an append. */
+  LeaderReplica requireWritableLeader() {
+    Leading leading = requireLeading();
+    if (awaitsAdoption(leading)) {
+      throw adopting();
+    }
+    return leading.role();
+  }
+
+  /** Reads the state only once, because a storage failure can change it although the caller holds the lock. */
+  private Leading requireLeading() {
     if (context.session().outdated()) {
       throw new OttlaException(ErrorCode.NOT_LEADER,
           "broker " + context.session().brokerId() + " has outdated metadata and does not know the current leader "
               + "of " + id);
     }
-    LeaderReplica leader = currentLeader();
-    if (leader == null && awaitingProducers() != null) {
-      throw ErrorCode.LEADER_NOT_AVAILABLE.exception("The leader of " + topic + "-" + id.partition() + " must first "
-          + "load the producer state from the bucket. Retry the request. If this error persists, "
-          + "`ottla storage status` shows the cause.");
+    if (!(state() instanceof Leading leading && dir.isOnline() && isCurrent(leading.role()))) {
+      throw notLeader();
     }
-    if (leader == null) {
-      throw new OttlaException(ErrorCode.NOT_LEADER,
-          "broker " + context.session().brokerId() + " does not lead " + id);
-    }
-    if (leader.leaderEpoch() == adoptingEpoch && !leader.view().remoteVerified()) {
+    if (leading.adopting() && !leading.role().view().remoteVerified()) {
       throw adopting();
     }
-    if (isDownloading()) {
+    if (leading.view().downloading()) {
       throw ErrorCode.LEADER_NOT_AVAILABLE.exception("The leader of " + topic + "-" + id.partition()
           + " is still downloading the restored records. `ottla storage status` shows the errors of the download.");
     }
-    return leader;
+    return leading;
   }
 
-  /** Like {@link #requireLeader}, for an append. */
-  LeaderReplica requireWritableLeader() {
-    LeaderReplica leader = requireLeader();
-    if (awaitsAdoption()) {
-      throw adopting();
+  private OttlaException notLeader() {
+    if (awaitingProducers() != null) {
+      return ErrorCode.LEADER_NOT_AVAILABLE.exception("The leader of " + topic + "-" + id.partition() + " must first "
+          + "load the producer state from the bucket. Retry the request. If this error persists, "
+          + "`ottla storage status` shows the cause.");
     }
-    return leader;
+    return new OttlaException(ErrorCode.NOT_LEADER, "broker " + context.session().brokerId() + " does not lead " + id);
   }
 
   private OttlaException adopting() {
@@ -691,7 +550,7 @@ public final class LocalReplica {
 
   /** Completes the delayed requests that are satisfied after a change to the log, the high watermark or the role. */
   void settle() {
-    idle = false;
+    isr.onChange();
     dir.offsetsMoved();
     LeaderReplica leader = core.leader();
     waiters.settle(leader == null ? log.logStartOffset() : leader.sharedStart(), log.logEndOffset(),
@@ -700,7 +559,7 @@ public final class LocalReplica {
   }
 
   /** Releases the cached append once neither the journal nor an in-sync follower needs it. */
-  private void releaseLastAppend() {
+  void releaseLastAppend() {
     long journaled = context.flushBeforeAck() ? log.durableOffset() : Long.MAX_VALUE;
     log.lastAppend().releaseUpTo(core.leader() == null ? journaled : Math.min(journaled, core.highWatermark()));
   }
@@ -709,34 +568,6 @@ public final class LocalReplica {
   long readableEnd(Isolation isolation) {
     long highWatermark = core.highWatermark();
     return isolation.end(log.lastStableOffset(highWatermark), highWatermark);
-  }
-
-  private void asLeader(Consumer<LeaderReplica> action) {
-    lock.run(() -> {
-      LeaderReplica leader = leader();
-      if (leader != null) {
-        action.accept(leader);
-      }
-    });
-  }
-
-  /**
-   * Records that a metadata update was deferred because the disk is stalled, so that clients are no longer served in an
-   * older leader epoch, and ends the requests that wait in it. Takes no lock.
-   */
-  public void metadataDeferred(int leaderEpoch) {
-    boolean newer = leaderEpoch > deferredLeaderEpoch;
-    deferredLeaderEpoch = leaderEpoch;
-    if (newer && isSuperseded()) {
-      List<Runnable> completions = waiters.abandonWithoutLock();
-      // A completion can need the lock, which a hung write may hold.
-      completions.forEach(completion -> NodeThreads.startVirtual("ottla-stalled", completion));
-    }
-  }
-
-  /** Returns whether deferred metadata has ended the leader epoch of this replica's role. Takes no lock. */
-  boolean isSuperseded() {
-    return deferredLeaderEpoch > newestLeaderEpoch;
   }
 
   /**

@@ -108,7 +108,7 @@ public final class Partition {
       }
       CompletableFuture<AppendOutcome> result = appendUnflushed(acks, timeoutMs, startNanos,
           () -> appendLocked(sent, batch, nowMs, acks, leader -> append.apply(leader, batch)));
-      replica.flushIfDue();
+      replica.flusher().flushIfDue();
       return result;
     } catch (OttlaException e) {
       return CompletableFuture.completedFuture(AppendOutcome.Failed.of(e));
@@ -307,7 +307,7 @@ public final class Partition {
         case FetchDecision.Diverged(EpochEnd end) -> fetched(leader, requested, null, end);
         case FetchDecision.Serve(long from) -> {
           if (leader.maximalIsr().size() < leader.view().state().replicas().size()) {
-            replica.propose(leader);
+            replica.isr().propose(leader);
             if (!leader.maximalIsr().contains(request.brokerId())) {
               yield fetchOutsideIsr(leader, position, fetch);
             }
@@ -368,7 +368,7 @@ public final class Partition {
   public void served(int follower, long sequence, int bytes) {
     rotation.served(follower, sequence);
     if (rotation.rank(follower).outsideIsr()) {
-      replica.onSentOutsideIsr(follower, bytes);
+      replica.isr().onSentOutsideIsr(follower, bytes);
     }
   }
 

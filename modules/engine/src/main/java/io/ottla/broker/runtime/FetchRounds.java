@@ -87,7 +87,7 @@ final class FetchRounds {
   /** One partition of a response. */
   private record Received(Followed followed, LeaderResponse response, @Nullable Long copyEnd) {
     boolean needsOwnFlush() {
-      return followed.replica.needsOwnFlush(response);
+      return followed.replica.following().needsOwnFlush(response);
     }
   }
 
@@ -205,14 +205,14 @@ final class FetchRounds {
 
   private boolean addToRequest(Followed followed, List<FetchRequest.Partition> parts) {
     TopicIdPartition id = followed.replica.id();
-    FollowerReplica.Position at = has(followed) ? followed.replica.positionFor(leaderId) : null;
+    FollowerReplica.Position at = has(followed) ? followed.replica.following().positionFor(leaderId) : null;
     if (at == null) {
       partitions.remove(id, followed);
       return true;
     }
     followed.requested = at;
     ProducerCursor page = at.producers();
-    Long copyEnd = followed.replica.copyEnd();
+    Long copyEnd = followed.replica.following().copyEnd();
     if (copyEnd != null && at.fetchOffset() < copyEnd) {
       copying.add(followed);
     } else {
@@ -222,7 +222,7 @@ final class FetchRounds {
         at.fetchOffset(), at.lastFetchedEpoch(), at.durableOffset(), at.highWatermark(), at.logStartOffset(),
         services.settings().maxPartitionBytes(), at.leaderHorizon(),
         page == null ? null : new FetchRequest.Producers(page.startOffset(), page.sinceOffset(), page.afterId()),
-        followed.replica.hasReaders(), copyEnd));
+        followed.replica.following().hasReaders(), copyEnd));
     if (!followed.isKnownToBeDurable()) {
       maxWaitMs = Math.min(maxWaitMs, followed.backoff.next(UNFLUSHED_RETRY_MS));
     }
@@ -349,7 +349,7 @@ final class FetchRounds {
     if (services.settings().flushBeforeAck()) {
       GroupCommit.flush(appended);
     } else {
-      appended.forEach(LocalReplica::flushIfDue);
+      appended.forEach(replica -> replica.flusher().flushIfDue());
     }
   }
 
@@ -371,10 +371,10 @@ final class FetchRounds {
   private void apply(Received part, List<LocalReplica> appended) {
     Followed followed = part.followed();
     followed.replica.lock().run(() -> {
-      FollowerStep step = has(followed) ? followed.replica.onFetchResponse(part.response()) : FollowerStep.STALE;
+      FollowerStep step = has(followed) ? followed.replica.following().onFetchResponse(part.response()) : FollowerStep.STALE;
       Long copyEnd = part.copyEnd();
       if (copyEnd != null && step != FollowerStep.STALE) {
-        followed.replica.onCopyEndAssigned(copyEnd);
+        followed.replica.following().onCopyEndAssigned(copyEnd);
       }
       if (step == FollowerStep.BACK_OFF) {
         followed.backOff(services.clock().millis(), Backoff.FIRST_MS);

@@ -278,7 +278,7 @@ final class FetcherLoop implements AutoCloseable {
     boolean quick = !services.settings().flushBeforeAck()
         || appended.stream().allMatch(replica -> replica.dir().flushLoop().isQuick());
     if (quick && services.loop().inEventLoop()) {
-      appended.forEach(LocalReplica::flushIfDue); // all appends of this iteration share one flush
+      appended.forEach(replica -> replica.flusher().flushIfDue()); // all appends of this iteration share one flush
       if (services.loop().defer(Phase.FLUSH,
           () -> step(continuation, () -> flushAndContinue(appended, continuation)))) {
         return;

@@ -3,8 +3,8 @@ package io.ottla.broker.runtime;
 import io.ottla.broker.lifecycle.BrokerSession;
 import io.ottla.broker.lifecycle.ControllerCalls;
 import io.ottla.broker.partition.LocalReplica;
-import io.ottla.broker.replica.IsrProposalResult;
 import io.ottla.broker.replica.IsrProposal;
+import io.ottla.broker.replica.IsrProposalResult;
 import io.ottla.common.error.ErrorCode;
 import io.ottla.common.error.OttlaException;
 import io.ottla.common.error.Outcome;
@@ -72,13 +72,13 @@ final class IsrLoop implements AutoCloseable {
       long nowMs = clock.millis();
       if (nowMs > Math.max(checkAtMs, waitFromMs) + STALL_MS) {
         LOG.warn("event=stall milliseconds={} effect=\"the lag time of all followers is reset\"", nowMs - checkAtMs);
-        replicas.get().forEach(LocalReplica::onOwnStall);
+        replicas.get().forEach(replica -> replica.isr().onOwnStall());
       }
       if (!toSend.isEmpty()) {
         exchange(toSend);
       }
       if (nowMs >= checkAtMs) {
-        replicas.get().forEach(LocalReplica::checkIsr);
+        replicas.get().forEach(replica -> replica.isr().check());
         checkAtMs = clock.millis() + checkEveryMs;
       }
     }
@@ -124,7 +124,7 @@ final class IsrLoop implements AutoCloseable {
   static void result(Sent sent, IsrProposalResult result) {
     LOG.info("event=isr_proposal partition={} newIsr={} partitionEpoch={} answer={}", sent.replica().id(),
         sent.proposal().newIsr(), sent.proposal().partitionEpoch(), result);
-    sent.replica().onProposalResult(sent.proposal(), result);
+    sent.replica().isr().onProposalResult(sent.proposal(), result);
   }
 
   static IsrProposalResult result(AlterPartitionsResponse.Item item) {

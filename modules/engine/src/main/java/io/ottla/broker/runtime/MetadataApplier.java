@@ -140,7 +140,7 @@ public final class MetadataApplier implements MetadataListener {
       }
       return;
     }
-    partitions.replicas().forEach(LocalReplica::flushIfOld);
+    partitions.replicas().forEach(replica -> replica.flusher().flushIfOld());
     tasks.collectCompleted();
     rebuilder.updateManifests();
     delete(List.copyOf(pendingDeletion));

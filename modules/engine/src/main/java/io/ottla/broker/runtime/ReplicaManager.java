@@ -41,6 +41,7 @@ import io.ottla.broker.partition.ReadOutcome;
 import io.ottla.broker.partition.ReadPosition;
 import io.ottla.broker.partition.RemoteRecords;
 import io.ottla.broker.partition.ReplicaChoice;
+import io.ottla.broker.partition.ReplicaSnapshot;
 import io.ottla.broker.partition.RetentionHolds;
 import io.ottla.broker.partition.TransactionCheck;
 import io.ottla.broker.partition.VerifiedAppends;
@@ -367,7 +368,7 @@ public final class ReplicaManager implements PartitionService, BrokerStates, Aut
   public ReplicaStatusResponse status(boolean withDigests) {
     List<ReplicaStatusResponse.Replica> replicas = new ArrayList<>();
     partitions.replicas().stream().sorted((a, b) -> a.id().compareTo(b.id())).forEach(hosted -> {
-      LocalReplica.Snapshot at = hosted.lock().unlessStalled(DirectoryIo.LONG_STALL_MS, hosted::snapshot,
+      ReplicaSnapshot at = hosted.lock().unlessStalled(DirectoryIo.LONG_STALL_MS, hosted::snapshot,
           () -> stalledSnapshot(hosted));
       // The replicas of a tiered partition have different local starts, but all have the records after the remote end.
       Long digestStart = withDigests && hosted.remote() != null
@@ -377,7 +378,7 @@ public final class ReplicaManager implements PartitionService, BrokerStates, Aut
           ? digest(hosted, Objects.requireNonNullElse(digestStart, at.logStartOffset()), at.highWatermark())
           : "";
       replicas.add(new ReplicaStatusResponse.Replica(hosted.id().topicId(), hosted.topic(), hosted.id().partition(),
-          at.role(), at.leaderEpoch(), at.logStartOffset(), at.highWatermark(), at.durableOffset(), at.logEndOffset(),
+          at.role().name(), at.leaderEpoch(), at.logStartOffset(), at.highWatermark(), at.durableOffset(), at.logEndOffset(),
           digest, digestStart));
     });
     return new ReplicaStatusResponse(session.brokerId(), session.brokerEpoch(), metadata.image().index(),
@@ -403,10 +404,10 @@ public final class ReplicaManager implements PartitionService, BrokerStates, Aut
    * Returns a snapshot without taking the replica's lock. The role and the high watermark require the lock, so the
    * snapshot reports OFFLINE and uses the log start offset as a lower bound for the high watermark.
    */
-  private static LocalReplica.Snapshot stalledSnapshot(LocalReplica hosted) {
+  private static ReplicaSnapshot stalledSnapshot(LocalReplica hosted) {
     PartitionLog log = hosted.log();
     long start = hosted.logStart();
-    return new LocalReplica.Snapshot("OFFLINE", -1, start, start, log.durableOffset(), log.logEndOffset());
+    return new ReplicaSnapshot(ReplicaSnapshot.Role.OFFLINE, -1, start, start, log.durableOffset(), log.logEndOffset());
   }
 
   /** Replica counts for health checks and metrics. Offline replicas are counted separately, in {@code offline}. */
@@ -448,7 +449,7 @@ public final class ReplicaManager implements PartitionService, BrokerStates, Aut
 
   /** Returns the maximum follower lag, in records, over all partitions that this broker leads. */
   public long followerLag() {
-    return partitions.replicas().stream().mapToLong(LocalReplica::followerLag).max().orElse(0);
+    return partitions.replicas().stream().mapToLong(hosted -> hosted.isr().followerLag()).max().orElse(0);
   }
 
   /** Returns the age of the oldest open transaction in the partitions that this broker leads, or 0 if none is open. */

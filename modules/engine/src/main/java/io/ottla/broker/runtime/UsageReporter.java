@@ -2,6 +2,7 @@ package io.ottla.broker.runtime;
 
 import io.ottla.broker.lifecycle.DirectoryUse;
 import io.ottla.broker.partition.LocalReplica;
+import io.ottla.broker.partition.ReplicaSnapshot;
 import io.ottla.common.disk.DirectoryIo;
 import io.ottla.common.metadata.MetadataLevel;
 import io.ottla.common.wire.replica.UsageMessages.Detail;
@@ -55,7 +56,7 @@ public final class UsageReporter {
   }
 
   private static ReplicaUsage usage(LocalReplica hosted) {
-    LocalReplica.Snapshot at = hosted.snapshot();
+    ReplicaSnapshot at = hosted.snapshot();
     return new ReplicaUsage(hosted.id().topicId(), hosted.id().partition(), hosted.leads(), at.logStartOffset(),
         at.highWatermark(), at.logEndOffset(), hosted.log().sizeInBytes(),
         hosted.leads() ? hosted.log().lastStableOffset(at.highWatermark()) : null);

@@ -96,7 +96,7 @@ final class DeduplicationSim {
     } else if (kind < 72) {
       fetch(node);
     } else if (kind < 81) {
-      cluster.leader().replica.flush();
+      cluster.leader().replica.flusher().flush();
     } else if (kind < 89) {
       node.applyMetadata();
     } else if (kind < 92) {

@@ -142,7 +142,7 @@ final class GuardedCluster {
   /** Commits the leader's whole log, and lets the followers learn that. */
   void replicate() {
     nodes.values().forEach(Node::applyMetadata);
-    leader().replica.flush();
+    leader().replica.flusher().flush();
     long end = leader().log.logEndOffset();
     for (int round = 0; round < 3 || nodes.values().stream().anyMatch(node -> node.replica.highWatermark() < end);
         round++) {
@@ -183,7 +183,7 @@ final class GuardedCluster {
     /** The broker's monotonic clock, on which its lease expires. */
     long uptimeMs;
     private final int broker;
-    private final MemoryDisk disk;
+    final MemoryDisk disk;
     private MetadataImage image = MetadataImage.EMPTY;
 
     private Node(int broker, MemoryDisk disk) {
@@ -233,7 +233,7 @@ final class GuardedCluster {
       ProducerCursor cursor = at.producers();
       if (cursor != null) {
         long committed = from.replica.highWatermark();
-        replica.onFetchResponse(new LeaderResponse(at.leaderEpoch(), at.fetchOffset(), at.lastFetchedEpoch(), committed,
+        replica.following().onFetchResponse(new LeaderResponse(at.leaderEpoch(), at.fetchOffset(), at.lastFetchedEpoch(), committed,
             from.log.logStartOffset(), null, false, from.log.producers().page(cursor, committed, maxBytes), 0, cursor));
         return;
       }
@@ -244,11 +244,11 @@ final class GuardedCluster {
           decision instanceof FetchDecision.Rejected(ErrorCode code, String _) && code == ErrorCode.OFFSET_TRIMMED;
       if (trimmed || !(decision instanceof FetchDecision.Rejected)) {
         EpochEnd diverged = decision instanceof FetchDecision.Diverged(EpochEnd end) ? end : null;
-        replica.onFetchResponse(new LeaderResponse(at.leaderEpoch(), at.fetchOffset(), at.lastFetchedEpoch(),
+        replica.following().onFetchResponse(new LeaderResponse(at.leaderEpoch(), at.fetchOffset(), at.lastFetchedEpoch(),
             from.replica.highWatermark(), from.log.logStartOffset(), diverged, trimmed, trimmed || diverged != null
                 ? ByteBuffer.allocate(0)
                 : from.log.reader().verified(from.log.reader().read(at.fetchOffset(), maxBytes, Long.MAX_VALUE))));
-        replica.flush();
+        replica.flusher().flush();
       }
     }
 

@@ -77,7 +77,7 @@ class IdleFollowerTest {
         1_000);
     fetch = new DelayedFetch(2, asked, news);
     assertThat(partition.fetch(new FetchRequest("c", 2, 1, 1, 500, 1, 1_000, List.of(asked)), asked, fetch)).isNull();
-    replica.checkIsr();
+    replica.isr().check();
     nowMs.set(LATER_MS);
   }
 
@@ -90,7 +90,7 @@ class IdleFollowerTest {
     BatchBuilder batch = new BatchBuilder(64);
     batch.add(1, null, new byte[] {1}, List.of());
     assertThat(partition.append(batch.build(), -1, 60_000)).isNotDone();
-    partition.replica().checkIsr();
+    partition.replica().isr().check();
   }
 
   @Test

@@ -103,7 +103,7 @@ class TransactionalPartitionTest {
     var data = send(batch(1, 0, 0, "a=1"), 1);
     cluster.replicate();
     var requests = List.of(end(1, true), end(1, true));
-    cluster.leader().replica.flush();
+    cluster.leader().replica.flusher().flush();
     assertThat(requests).noneMatch(CompletableFuture::isDone);
     assertThat(latest(true)).isZero();
     assertThat(latest(false)).isEqualTo(1);

@@ -7,6 +7,7 @@ import io.ottla.broker.log.Batches;
 import io.ottla.broker.log.MemoryDisk;
 import io.ottla.broker.log.PartitionLog;
 import io.ottla.broker.partition.AppendOutcome;
+import io.ottla.broker.partition.ReplicaSnapshot.Role;
 import io.ottla.broker.storage.FlushCountingDirectory;
 import io.ottla.common.id.TopicIdPartition;
 import io.ottla.common.metadata.MetadataDelta;
@@ -44,9 +45,9 @@ class RebuildCostTest {
     return lost;
   }
 
-  private static void assertInService(TestHost host, List<TopicIdPartition> lost, String role) {
+  private static void assertInService(TestHost host, List<TopicIdPartition> lost, Role role) {
     assertThat(host.manager.hosted()).filteredOn(replica -> lost.contains(replica.id())).hasSameSizeAs(lost)
-        .allMatch(replica -> replica.snapshot().role().equals(role) && replica.dir().manifest().lists(replica.id()));
+        .allMatch(replica -> replica.snapshot().role() == role && replica.dir().manifest().lists(replica.id()));
     assertThat(host.failures).isEmpty();
     host.dirs.forEach(dir -> dir.store().close());
   }
@@ -61,7 +62,7 @@ class RebuildCostTest {
     assertThat(healthy.measure(() -> publish(host)).flushes()).isBetween(1, SHARED_FLUSHES);
 
     assertThat(lost).allMatch(host.dirs.getLast().manifest().incomplete()::contains);
-    assertInService(host, lost, "FOLLOWER");
+    assertInService(host, lost, Role.FOLLOWER);
   }
 
   @Test
@@ -74,7 +75,7 @@ class RebuildCostTest {
 
     assertThat(healthy.measure(() -> publish(host)).flushes()).isBetween(1, SHARED_FLUSHES);
 
-    assertInService(host, lost, "LEADER");
+    assertInService(host, lost, Role.LEADER);
   }
 
   @Test
@@ -87,7 +88,7 @@ class RebuildCostTest {
     publish(host);
 
     assertThat(host.dirs.subList(1, 3)).allMatch(dir -> dir.store().logs().size() == 13);
-    assertInService(host, lost.subList(0, 6), "FOLLOWER");
+    assertInService(host, lost.subList(0, 6), Role.FOLLOWER);
   }
 
   @Test
@@ -101,6 +102,6 @@ class RebuildCostTest {
     publish(host);
 
     assertThat(host.dirs.getLast().store().logs()).hasSize(20);
-    assertInService(host, lost, "FOLLOWER");
+    assertInService(host, lost, Role.FOLLOWER);
   }
 }

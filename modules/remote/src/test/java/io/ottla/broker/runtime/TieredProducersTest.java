@@ -45,7 +45,7 @@ class TieredProducersTest extends TieredBrokers {
   void uploadRecordsThatBroker2Lacks() {
     changeIsr(id.topicId(), 1, 1);
     var _ = List.of(produce(0), send(1, 0), write(KEY), write(KEY + 1));
-    replica(1).flush();
+    replica(1).flusher().flush();
     enableTiering();
     String directory = ObjectKeys.directory("cluster", id);
     Built built = requireNonNull(
@@ -82,7 +82,7 @@ class TieredProducersTest extends TieredBrokers {
 
   /** Returns the offset of an append or of the original of a retry, or the error code. */
   private Object result(CompletableFuture<?> request) {
-    replica(leader()).flush();
+    replica(leader()).flusher().flush();
     run(SETTLE_MS);
     return describe(request.resultNow());
   }

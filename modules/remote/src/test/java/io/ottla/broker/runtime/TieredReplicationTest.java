@@ -11,9 +11,9 @@ import io.ottla.broker.partition.DirectPartition;
 import io.ottla.broker.partition.FetchAttempt;
 import io.ottla.broker.partition.FetchPosition;
 import io.ottla.broker.partition.Isolation;
-import io.ottla.broker.partition.LocalReplica;
 import io.ottla.broker.partition.ReplicaChoice;
 import io.ottla.broker.partition.ReplicaSelector;
+import io.ottla.broker.partition.ReplicaSnapshot;
 import io.ottla.common.error.ErrorCode;
 import io.ottla.common.error.OttlaException;
 import io.ottla.common.metadata.ConfigResource;
@@ -102,7 +102,7 @@ class TieredReplicationTest extends TieredBrokers {
 
   private void writeAndUploadOneRecord() {
     write((int) local(1).logEndOffset());
-    replica(1).flush();
+    replica(1).flusher().flush();
     upload(0, local(1).logEndOffset());
   }
 
@@ -173,7 +173,7 @@ class TieredReplicationTest extends TieredBrokers {
     source.appender().appendAsLeader(TransactionalLogs.batch(7, 0, 0, "a=1"), 0, startMs);
     source.appender().appendAsLeader(TransactionalLogs.batch(7, 0, 1, "b=1"), 0, startMs);
     source.appender().appendMarker(new TransactionMarker(7, (short) 0, 0, 1, false), 0, startMs);
-    replica(1).flush();
+    replica(1).flusher().flush();
     run(SETTLE_MS);
     upload(0, RECORDS + 1);
     addReplica(id.topicId(), 3);
@@ -201,7 +201,7 @@ class TieredReplicationTest extends TieredBrokers {
 
     assertThat(local(1).logStartOffset()).isEqualTo(RECORDS + 5);
     assertThat(replica(1).snapshot()).isEqualTo(
-        new LocalReplica.Snapshot("LEADER", 2, 0, RECORDS + 5, RECORDS + 5, RECORDS + 5));
+        new ReplicaSnapshot(ReplicaSnapshot.Role.LEADER, 2, 0, RECORDS + 5, RECORDS + 5, RECORDS + 5));
   }
 
   @Test

@@ -145,7 +145,7 @@ final class SimReplica implements BrokerStates {
     if (world.chance(30) && store.flushTogether(List.of(log)).isEmpty()) {
       asLeader(LeaderReplica::onFlushed);
     } else {
-      local.flush();
+      local.flusher().flush();
     }
   }
 
@@ -161,7 +161,7 @@ final class SimReplica implements BrokerStates {
 
   /** Fetches once from a replica, provided that both regard it as the leader. */
   void fetchFrom(SimReplica source, int maxBytes) {
-    FollowerReplica.Position at = local.positionFor(source.broker);
+    FollowerReplica.Position at = local.following().positionFor(source.broker);
     if (at == null) {
       return;
     }
@@ -195,7 +195,7 @@ final class SimReplica implements BrokerStates {
 
   private void receive(SimReplica source, FollowerReplica.Position at, @Nullable EpochEnd diverged, boolean trimmed,
       ByteBuffer payload) {
-    local.onFetchResponse(new LeaderResponse(at.leaderEpoch(), at.fetchOffset(), at.lastFetchedEpoch(),
+    local.following().onFetchResponse(new LeaderResponse(at.leaderEpoch(), at.fetchOffset(), at.lastFetchedEpoch(),
         source.local.highWatermark(), source.log.logStartOffset(), diverged, trimmed, payload,
         source.log.deletion().removalHorizon(), at.producers()));
   }

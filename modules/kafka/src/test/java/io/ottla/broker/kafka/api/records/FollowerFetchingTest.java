@@ -282,8 +282,8 @@ class FollowerFetchingTest {
   }
 
   private void respond(long highWatermark, long logStart, @Nullable EpochEnd diverged, ByteBuffer batches) {
-    FollowerReplica.Position at = Objects.requireNonNull(follower().positionFor(2));
-    follower().onFetchResponse(new LeaderResponse(at.leaderEpoch(), at.fetchOffset(), at.lastFetchedEpoch(),
+    FollowerReplica.Position at = Objects.requireNonNull(follower().following().positionFor(2));
+    follower().following().onFetchResponse(new LeaderResponse(at.leaderEpoch(), at.fetchOffset(), at.lastFetchedEpoch(),
         highWatermark, logStart, diverged, false, batches));
   }
 
@@ -502,10 +502,10 @@ class FollowerFetchingTest {
 
   @Test
   void aFollowerReportsReadersOnlyForAWhileAfterARead() {
-    assertThat(follower().hasReaders()).isFalse();
+    assertThat(follower().following().hasReaders()).isFalse();
     fetch(from(FOLLOWED, 0, "a").setMaxWaitMs(0));
-    assertThat(follower().hasReaders()).isTrue();
+    assertThat(follower().following().hasReaders()).isTrue();
     broker.nowMs.addAndGet(10_000);
-    assertThat(follower().hasReaders()).isFalse();
+    assertThat(follower().following().hasReaders()).isFalse();
   }
 }
