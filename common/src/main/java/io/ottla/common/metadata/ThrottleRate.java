@@ -19,18 +19,11 @@ public record ThrottleRate(long bytesPerSecond, String setting) {
     return of(image, brokerId, ThrottleConfigs.FOLLOWER_RATE);
   }
 
-  /** Returns whether the metadata level guarantees that all brokers take part in the throttle. */
-  public static boolean isSupported(MetadataImage image) {
-    return image.level() >= MetadataLevel.RELEASE_0_3;
-  }
-
   private static ThrottleRate of(MetadataImage image, int brokerId, ConfigKey override) {
     String own = image.configs(ConfigResource.broker(brokerId)).get(override.name());
     if (own != null) {
       return new ThrottleRate(Long.parseLong(own), override.name());
     }
-    return new ThrottleRate(
-        isSupported(image) ? Long.parseLong(image.clusterSetting(ThrottleConfigs.RATE)) : ThrottleConfigs.UNLIMITED,
-        ThrottleConfigs.RATE.name());
+    return new ThrottleRate(Long.parseLong(image.clusterSetting(ThrottleConfigs.RATE)), ThrottleConfigs.RATE.name());
   }
 }
