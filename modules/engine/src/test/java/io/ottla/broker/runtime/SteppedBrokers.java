@@ -13,10 +13,8 @@ import io.ottla.common.id.TopicIdPartition;
 import io.ottla.common.memory.HeldMemory;
 import io.ottla.common.metadata.ConfigResource;
 import io.ottla.common.metadata.MetadataDelta;
-import io.ottla.common.metadata.MetadataLevel;
 import io.ottla.common.metadata.MetadataRecord.BrokerChange;
 import io.ottla.common.metadata.MetadataRecord.ConfigRecord;
-import io.ottla.common.metadata.MetadataRecord.FeatureLevel;
 import io.ottla.common.metadata.MetadataRecord.PartitionChange;
 import io.ottla.common.metadata.PartitionState;
 import io.ottla.common.record.BatchBuilder;
@@ -106,9 +104,6 @@ abstract class SteppedBrokers {
   }
 
   void set(ConfigResource resource, String name, long value) {
-    if (log.image().level() < MetadataLevel.RELEASE_0_4) {
-      log.add(new FeatureLevel(MetadataLevel.FEATURE, MetadataLevel.RELEASE_0_4));
-    }
     log.add(new ConfigRecord(resource, name, Long.toString(value)));
     publish();
   }

@@ -53,13 +53,14 @@ class DelayedTransactionRequestsTest {
     cluster.replicate();
   }
 
-  /** Deletes all records, and elects a replica that has lost its disk since. */
+  /** Deletes all records, and elects a replica that has lost its disk since and whose producers have expired. */
   private void electLeaderWithoutMarkers() {
     cluster.leader().partition.deleteRecords(cluster.leader().log.logEndOffset(), 600_000);
     cluster.replicate();
     cluster.replaceDisk(3);
     cluster.elect(3);
     cluster.replicate();
+    cluster.leader().log.producers().expire(Long.MAX_VALUE);
     assertThat(cluster.leader().log.producers().find(PRODUCER)).isNull();
   }
 

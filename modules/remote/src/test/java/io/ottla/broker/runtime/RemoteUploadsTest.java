@@ -26,7 +26,6 @@ import io.ottla.common.id.TopicIdPartition;
 import io.ottla.common.metadata.ConfigResource;
 import io.ottla.common.metadata.LeaderRecoveryState;
 import io.ottla.common.metadata.MetadataImage;
-import io.ottla.common.metadata.MetadataLevel;
 import io.ottla.common.metadata.MetadataRecord;
 import io.ottla.common.metadata.MetadataRecord.RemoteRecord;
 import io.ottla.common.metadata.QuorumRecovery;
@@ -120,9 +119,6 @@ class RemoteUploadsTest extends SteppedBrokers {
   }
 
   private UUID tiered(int partitions, RemoteOrigin... origins) {
-    if (image.level() < MetadataLevel.RELEASE_0_4) {
-      change(new MetadataRecord.FeatureLevel(MetadataLevel.FEATURE, MetadataLevel.RELEASE_0_4));
-    }
     UUID topic = topic(partitions, 2, 1);
     change(new RemoteRecord.Topic(topic, RemoteTopic.Kind.TIERED, 2, 2, List.of(origins)));
     return topic;

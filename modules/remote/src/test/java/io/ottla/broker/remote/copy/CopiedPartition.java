@@ -12,8 +12,6 @@ import io.ottla.broker.remote.store.CheckpointGate;
 import io.ottla.broker.remote.store.Manifests;
 import io.ottla.broker.remote.store.RemoteCommits.Kind;
 import io.ottla.broker.remote.store.RemoteCommits.Outcome;
-import io.ottla.common.metadata.MetadataLevel;
-import io.ottla.common.metadata.MetadataRecord;
 import io.ottla.common.metadata.MetadataRecord.RemoteRecord;
 import io.ottla.common.metadata.remote.RemoteLog;
 import io.ottla.common.metadata.remote.RemoteOrigin;
@@ -64,7 +62,6 @@ final class CopiedPartition implements Steps {
     services = new CopyServices(new CopyObjects(bucket, new Manifests(bucket, 0, PAGE_OBJECTS), RateLimit.NONE,
         RateLimit.NONE, memory, status, FULL_BYTES), commit -> network.apply(commit), index -> gate.await(index),
         () -> nowMs, () -> nowMs, new Random(1)::nextLong, INTERVAL_MS);
-    replicas.change(new MetadataRecord.FeatureLevel(MetadataLevel.FEATURE, MetadataLevel.RELEASE_0_4));
     replicas.change(new RemoteRecord.Topic(replicas.id().topicId(), RemoteTopic.Kind.COPY, 1, 1, origins));
     replicas.replicate();
     copy = newCopy();

@@ -39,7 +39,6 @@ class BrokerStorageTest {
   private final RemoteStatus status = new RemoteStatus(nowMs::get);
   private final Map<TopicIdPartition, LocalLog> logs = new HashMap<>(Map.of(ID, new LocalLog(0, 10, 500)));
   private volatile MetadataImage image = MetadataDelta.apply(MetadataImage.EMPTY, 1, 1, List.of(
-      new MetadataRecord.FeatureLevel(MetadataLevel.FEATURE, MetadataLevel.RELEASE_0_4),
       new MetadataRecord.RegisterBroker(1, ID.topicId(), List.of(), List.of(), null, MetadataLevel.FEATURES),
       MetadataRecord.BrokerChange.unfence(1, 1), new MetadataRecord.TopicRecord(ID.topicId(), "t"),
       new MetadataRecord.PartitionRecord(ID.topicId(), 0,

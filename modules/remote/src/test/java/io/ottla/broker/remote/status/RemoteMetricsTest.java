@@ -31,7 +31,6 @@ class RemoteMetricsTest {
 
   @BeforeEach
   void register() {
-    change(new MetadataRecord.FeatureLevel(MetadataLevel.FEATURE, MetadataLevel.RELEASE_0_4));
     for (int broker = 1; broker <= 2; broker++) {
       change(new MetadataRecord.RegisterBroker(broker, new UUID(0, broker), List.of(), List.of(), null,
           MetadataLevel.FEATURES));

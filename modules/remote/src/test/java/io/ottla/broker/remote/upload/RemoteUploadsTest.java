@@ -17,9 +17,7 @@ import io.ottla.broker.remote.store.CheckpointGate;
 import io.ottla.broker.remote.store.Manifests;
 import io.ottla.broker.remote.store.ObjectUploader;
 import io.ottla.broker.remote.store.RemoteCommits;
-import io.ottla.common.metadata.MetadataLevel;
 import io.ottla.common.metadata.MetadataRecord.RemoteRecord;
-import io.ottla.common.metadata.MetadataRecord;
 import io.ottla.common.metadata.remote.RemoteTopic;
 import io.ottla.common.random.SecureRandomSource;
 import io.ottla.common.time.MonotonicClock;
@@ -38,7 +36,6 @@ class RemoteUploadsTest {
   private final TransferMemory memory = new TransferMemory(1);
 
   private RemoteUploads uploads() {
-    replicas.change(new MetadataRecord.FeatureLevel(MetadataLevel.FEATURE, MetadataLevel.RELEASE_0_4));
     replicas.change(new RemoteRecord.Topic(replicas.id().topicId(), RemoteTopic.Kind.TIERED, 1, 1, List.of()));
     FixedView view = new FixedView(1, 1, replicas.image());
     MonotonicClock clock = MonotonicClock.system();
