@@ -71,7 +71,9 @@ public final class LocalReplica {
 
   /** The progress towards the first membership in the ISR since the process started, which readiness waits for. */
   private enum CatchUp {
-    NO_LEADER, IN_PROGRESS, DONE
+    NO_LEADER,
+    IN_PROGRESS,
+    DONE
   }
 
   /** Creates a replica that has no role until {@link #apply} is called. */

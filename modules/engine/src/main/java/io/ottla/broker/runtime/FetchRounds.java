@@ -371,7 +371,8 @@ final class FetchRounds {
   private void apply(Received part, List<LocalReplica> appended) {
     Followed followed = part.followed();
     followed.replica.lock().run(() -> {
-      FollowerStep step = has(followed) ? followed.replica.following().onFetchResponse(part.response()) : FollowerStep.STALE;
+      FollowerStep step =
+          has(followed) ? followed.replica.following().onFetchResponse(part.response()) : FollowerStep.STALE;
       Long copyEnd = part.copyEnd();
       if (copyEnd != null && step != FollowerStep.STALE) {
         followed.replica.following().onCopyEndAssigned(copyEnd);

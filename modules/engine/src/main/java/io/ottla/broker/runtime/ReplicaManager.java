@@ -378,7 +378,8 @@ public final class ReplicaManager implements PartitionService, BrokerStates, Aut
           ? digest(hosted, Objects.requireNonNullElse(digestStart, at.logStartOffset()), at.highWatermark())
           : "";
       replicas.add(new ReplicaStatusResponse.Replica(hosted.id().topicId(), hosted.topic(), hosted.id().partition(),
-          at.role().name(), at.leaderEpoch(), at.logStartOffset(), at.highWatermark(), at.durableOffset(), at.logEndOffset(),
+          at.role().name(), at.leaderEpoch(), at.logStartOffset(), at.highWatermark(), at.durableOffset(),
+          at.logEndOffset(),
           digest, digestStart));
     });
     return new ReplicaStatusResponse(session.brokerId(), session.brokerEpoch(), metadata.image().index(),

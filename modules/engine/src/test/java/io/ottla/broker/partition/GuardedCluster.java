@@ -233,8 +233,10 @@ final class GuardedCluster {
       ProducerCursor cursor = at.producers();
       if (cursor != null) {
         long committed = from.replica.highWatermark();
-        replica.following().onFetchResponse(new LeaderResponse(at.leaderEpoch(), at.fetchOffset(), at.lastFetchedEpoch(), committed,
-            from.log.logStartOffset(), null, false, from.log.producers().page(cursor, committed, maxBytes), 0, cursor));
+        replica.following()
+            .onFetchResponse(new LeaderResponse(at.leaderEpoch(), at.fetchOffset(), at.lastFetchedEpoch(), committed,
+                from.log.logStartOffset(), null, false, from.log.producers().page(cursor, committed, maxBytes), 0,
+                cursor));
         return;
       }
       FetchDecision decision = source.onFetch(new FollowerFetch(broker, 1, ++sequence, at.incarnation(),
@@ -244,10 +246,11 @@ final class GuardedCluster {
           decision instanceof FetchDecision.Rejected(ErrorCode code, String _) && code == ErrorCode.OFFSET_TRIMMED;
       if (trimmed || !(decision instanceof FetchDecision.Rejected)) {
         EpochEnd diverged = decision instanceof FetchDecision.Diverged(EpochEnd end) ? end : null;
-        replica.following().onFetchResponse(new LeaderResponse(at.leaderEpoch(), at.fetchOffset(), at.lastFetchedEpoch(),
-            from.replica.highWatermark(), from.log.logStartOffset(), diverged, trimmed, trimmed || diverged != null
-                ? ByteBuffer.allocate(0)
-                : from.log.reader().verified(from.log.reader().read(at.fetchOffset(), maxBytes, Long.MAX_VALUE))));
+        replica.following()
+            .onFetchResponse(new LeaderResponse(at.leaderEpoch(), at.fetchOffset(), at.lastFetchedEpoch(),
+                from.replica.highWatermark(), from.log.logStartOffset(), diverged, trimmed, trimmed || diverged != null
+                    ? ByteBuffer.allocate(0)
+                    : from.log.reader().verified(from.log.reader().read(at.fetchOffset(), maxBytes, Long.MAX_VALUE))));
         replica.flusher().flush();
       }
     }

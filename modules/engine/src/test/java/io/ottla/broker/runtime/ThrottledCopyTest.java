@@ -181,7 +181,8 @@ class ThrottledCopyTest extends SteppedBrokers {
     run(200);
 
     assertThat(end(3, topic)).isEqualTo(expectedEnd);
-    assertThat(replica(3, topic, 0).following().copyEnd() != null).as("the follower has started a copy").isEqualTo(restarts);
+    assertThat(replica(3, topic, 0).following().copyEnd() != null).as("the follower has started a copy")
+        .isEqualTo(restarts);
   }
 
   @Test

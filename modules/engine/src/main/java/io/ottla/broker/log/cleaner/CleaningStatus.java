@@ -61,7 +61,8 @@ public record CleaningStatus(double priority, long dirtyBytes, long overdueMs, b
     boolean awaitsReplicas = expired && pending.expiryOffset() >= log.deletion().removalHorizon();
     double ratio = scope.dirtyRatio();
     boolean due = (ratio > 0 && ratio >= compaction.minDirtyRatio())
-        || (scope.endIndex() > 0 && ((expired && !awaitsReplicas) || hasExpiredOwner(log, pending) || pending.oldMarkers()));
+        || (scope.endIndex() > 0
+            && ((expired && !awaitsReplicas) || hasExpiredOwner(log, pending) || pending.oldMarkers()));
     return new CleaningStatus(overdueMs > 0 || rollDue ? 1 : due ? ratio : -1, scope.dirtyBytes(), overdueMs, rollDue,
         awaitsReplicas);
   }
