@@ -168,12 +168,4 @@ public final class AuthorizedAdmin {
     long registration = view.brokerEpoch();
     return registration >= 0 && image().index() >= registration && !view.outdated();
   }
-
-  /** Throws UNSUPPORTED_LEVEL unless the cluster has this metadata level. Older controllers ignore unknown fields. */
-  public void requireLevel(int level, String feature) {
-    if (image().level() < level) {
-      throw ErrorCode.UNSUPPORTED_LEVEL.exception(feature + " requires metadata level " + level
-          + ", but the cluster has level " + image().level() + ". Upgrade all nodes, then run: ottla features upgrade");
-    }
-  }
 }
