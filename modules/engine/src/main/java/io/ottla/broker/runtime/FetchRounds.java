@@ -267,7 +267,7 @@ final class FetchRounds {
 
   /** Returns the earliest time at which a partition's back-off ends. */
   long nextDueMs(long nowMs) {
-    long due = nowMs + Backoff.MAX_MS;
+    long due = nowMs + FetchBackoff.MAX_MS;
     for (TopicIdPartition id : toSend) {
       Followed followed = partitions.get(id);
       due = followed != null && followed.dueMs > nowMs ? Math.min(due, followed.dueMs) : due;
@@ -319,7 +319,7 @@ final class FetchRounds {
       if (part.recordsLength() < 0 || part.recordsLength() > batches.remaining()) {
         LOG.error("event=fetch_answer_malformed leader={} partition={}-{} length={} left={}", leaderId, part.topicId(),
             part.partition(), part.recordsLength(), batches.remaining());
-        partitions.values().forEach(one -> one.backOff(services.clock().millis(), Backoff.FIRST_MS));
+        partitions.values().forEach(one -> one.backOff(services.clock().millis(), FetchBackoff.FIRST_MS));
         return List.of();
       }
       ByteBuffer records = batches.slice(batches.position(), part.recordsLength());
@@ -356,7 +356,7 @@ final class FetchRounds {
   private void onRejected(Followed followed, ErrorCode error) {
     LOG.debug("event=fetch_refused partition={} leader={} code={}", followed.replica.id(), leaderId, error);
     boolean newLeader = error == ErrorCode.NOT_LEADER || error == ErrorCode.UNKNOWN_LEADER_EPOCH;
-    followed.backOff(services.clock().millis(), newLeader ? NEW_LEADER_BACKOFF_MS : Backoff.FIRST_MS);
+    followed.backOff(services.clock().millis(), newLeader ? NEW_LEADER_BACKOFF_MS : FetchBackoff.FIRST_MS);
   }
 
   private LeaderResponse response(FollowerReplica.Position requested, FetchResponse.Partition part,
@@ -378,7 +378,7 @@ final class FetchRounds {
         followed.replica.following().onCopyEndAssigned(copyEnd);
       }
       if (step == FollowerStep.BACK_OFF) {
-        followed.backOff(services.clock().millis(), Backoff.FIRST_MS);
+        followed.backOff(services.clock().millis(), FetchBackoff.FIRST_MS);
       } else {
         followed.backoff.reset();
       }
@@ -393,7 +393,7 @@ final class FetchRounds {
     private final LocalReplica replica;
     /** The last sequence number that any fetcher had taken when the partition was added. */
     private final long addedAtSeq;
-    private final Backoff backoff = new Backoff();
+    private final FetchBackoff backoff = new FetchBackoff();
     private volatile long dueMs = Long.MIN_VALUE;
     /** The position last sent to the leader, or null once the leader has responded for this partition. */
     private FollowerReplica.@Nullable Position requested;

@@ -37,7 +37,7 @@ final class FetcherLoop implements AutoCloseable {
   private final boolean usesEventLoop;
   private final FetchServices services;
   private final FetchRounds rounds;
-  private final Backoff leaderBackoff = new Backoff();
+  private final FetchBackoff leaderBackoff = new FetchBackoff();
   private final Thread thread;
   private final Semaphore wakeups = new Semaphore(0);
   private final Object monitor = new Object();
@@ -176,7 +176,7 @@ final class FetcherLoop implements AutoCloseable {
     }
     Optional<Endpoint> leader = services.endpoints().apply(leaderId);
     if (leader.isEmpty()) {
-      continuation.complete(() -> leaderBackoff.next(Backoff.FIRST_MS));
+      continuation.complete(() -> leaderBackoff.next(FetchBackoff.FIRST_MS));
       return;
     }
     send(leader.get(), request).whenComplete((reply, failure) -> step(continuation, () -> {
@@ -231,7 +231,7 @@ final class FetcherLoop implements AutoCloseable {
    */
   private void backOff() throws InterruptedException {
     synchronized (monitor) {
-      long leftNanos = changed ? 0 : TimeUnit.MILLISECONDS.toNanos(leaderBackoff.next(Backoff.FIRST_MS));
+      long leftNanos = changed ? 0 : TimeUnit.MILLISECONDS.toNanos(leaderBackoff.next(FetchBackoff.FIRST_MS));
       long endNanos = System.nanoTime() + leftNanos;
       while (!changed && leftNanos > 0) {
         TimeUnit.NANOSECONDS.timedWait(monitor, leftNanos);
