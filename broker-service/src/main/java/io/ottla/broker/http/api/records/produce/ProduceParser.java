@@ -3,7 +3,6 @@ package io.ottla.broker.http.api.records.produce;
 import com.fasterxml.jackson.core.JsonParser;
 import com.fasterxml.jackson.core.JsonToken;
 import com.fasterxml.jackson.core.base.ParserBase;
-import io.ottla.broker.http.api.Base64Range;
 import io.ottla.broker.http.api.EmbeddedFormat;
 import io.ottla.broker.http.api.JsonInput;
 import io.ottla.broker.records.produce.ProducerRecord;
@@ -253,16 +252,13 @@ public final class ProduceParser {
     }
     int from = start(json) + 1;
     int to = token == JsonToken.VALUE_STRING ? end(json) - 1 : -1;
-    int end = -1;
-    if (to >= 0 && ByteScan.escaped(body, from, to) == to) {
-      end = as == EmbeddedFormat.TEXT ? to : Base64Range.decodeInPlace(body, from, to);
+    if (as == EmbeddedFormat.TEXT && to >= 0 && ByteScan.escaped(body, from, to) == to) {
+      bytes.set(body, from, to);
+      return;
     }
-    if (end < 0) { // not decoded in place: use the parser's copy of the string
-      byte[] decoded = as == EmbeddedFormat.TEXT ? text(json, token, what) : base64(json, token, what);
-      System.arraycopy(decoded, 0, body, from, decoded.length);
-      end = from + decoded.length;
-    }
-    bytes.set(body, from, end);
+    byte[] decoded = as == EmbeddedFormat.TEXT ? text(json, token, what) : base64(json, token, what);
+    System.arraycopy(decoded, 0, body, from, decoded.length);
+    bytes.set(body, from, from + decoded.length);
   }
 
   /** Returns the index of the current value in the body. Avoids the parser's location API, which allocates. */

@@ -107,7 +107,7 @@ class AllocationTest {
   @Test
   void aProduceBodyIsParsed() {
     parse(61, EmbeddedFormat.JSON, body(new String(KEY, UTF_8), new String(VALUE, UTF_8)));
-    parse(60, EmbeddedFormat.BINARY, body(base64(KEY), base64(VALUE)));
+    parse(642, EmbeddedFormat.BINARY, body(base64(KEY), base64(VALUE)));
   }
 
   /** Covers partitioning, building the batch, and the response. The leader is a stub that accepts every batch. */
@@ -191,7 +191,7 @@ class AllocationTest {
     }
     List<PartitionRecords> parts = List.of(new PartitionRecords(0, records));
     Map<EmbeddedFormat, Integer> counted = Map.of(EmbeddedFormat.JSON, 247, EmbeddedFormat.TEXT, 247,
-        EmbeddedFormat.BINARY, 285, EmbeddedFormat.AUTO, 991);
+        EmbeddedFormat.BINARY, 594, EmbeddedFormat.AUTO, 991);
     counted.forEach((format, bytes) -> expect(bytes, "write " + format,
         () -> {
           try {
