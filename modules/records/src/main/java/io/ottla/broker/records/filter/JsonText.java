@@ -10,6 +10,10 @@ import org.jspecify.annotations.Nullable;
 /**
  * Finds values in stored JSON without building a tree. The methods accept any bytes: they never throw, never recurse,
  * and take linear time.
+ *
+ * <p>A search with Jackson's parser is about as fast (1.0 to 1.1 times the CPU time), but that parser allocates an
+ * object for each level of nesting. Without a depth limit, one record could exhaust the heap. With a limit, a queue
+ * would settle a deeper record that its filter matches.
  */
 final class JsonText {
   private JsonText() {
