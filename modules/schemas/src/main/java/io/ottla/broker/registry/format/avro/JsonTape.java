@@ -1,19 +1,27 @@
 package io.ottla.broker.registry.format.avro;
 
+import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import com.fasterxml.jackson.core.JsonFactory;
+import com.fasterxml.jackson.core.JsonParser;
+import com.fasterxml.jackson.core.JsonProcessingException;
+import com.fasterxml.jackson.core.JsonToken;
+import com.fasterxml.jackson.core.StreamReadConstraints;
 import io.ottla.broker.registry.format.InvalidPayloadException;
 import io.ottla.broker.registry.format.PayloadBudget;
 import io.ottla.formats.json.JsonLimits;
 import io.ottla.formats.text.ByteScan;
 import io.ottla.formats.text.Utf8;
+import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.util.Arrays;
-import java.util.HexFormat;
+import org.jspecify.annotations.Nullable;
 
 /**
- * A JSON value that is parsed into a flat array of tokens, like the tape of simdjson. Avro needs random access to its
- * input, because fields are written in the schema's order and a union tries its branches. Unlike a tree, the tape
- * creates no object for a value.
+ * The tokens of Jackson's parser in a flat array, like the tape of simdjson. Avro needs random access to its input,
+ * because fields are written in the schema's order and a union tries its branches. Unlike Jackson's tree, the tape
+ * keeps duplicate names and the text of numbers, and its memory is charged to a budget.
  *
  * <p>A token is an index into the tape. The first child of a container is {@code first(token)}, and the children of an
  * object alternate between names and values.
@@ -33,6 +41,12 @@ final class JsonTape {
   private static final int SLOTS = 3;
   /** Each level of a value may be inside the object that selects the branch of a union. */
   private static final int MAX_DEPTH = 2 * PayloadReader.MAX_DEPTH + 1;
+  /** The tape has its own limits. Without a symbol table, no name outlives its value. */
+  private static final JsonFactory PARSERS = JsonFactory.builder().disable(JsonFactory.Feature.CANONICALIZE_FIELD_NAMES)
+      .streamReadConstraints(StreamReadConstraints.builder().maxNestingDepth(Integer.MAX_VALUE)
+          .maxNumberLength(Integer.MAX_VALUE).maxNameLength(Integer.MAX_VALUE).maxStringLength(Integer.MAX_VALUE)
+          .build())
+      .build();
 
   final byte[] bytes;
   private final int start;
@@ -55,132 +69,78 @@ final class JsonTape {
     if (Utf8.invalidAt(bytes, from, to) >= 0) {
       throw new InvalidPayloadException("", "it is not JSON (the bytes are not UTF-8)");
     }
-    parseValue(0);
-    if (peek() != -1) {
-      throw syntaxError();
+    budget.allocate(to - from);
+    // In ISO 8859-1, each character is one byte, so the parser's lengths and offsets apply to the bytes.
+    try (JsonParser parser = PARSERS.createParser(new String(bytes, from, to - from, ISO_8859_1))) {
+      addToken(parser, parser.nextToken(), 0);
+      if (parser.nextToken() != null) {
+        throw syntaxError(parser.currentTokenLocation().getCharOffset());
+      }
+    } catch (JsonProcessingException e) {
+      throw syntaxError(e.getLocation().getCharOffset());
+    } catch (IOException e) {
+      throw new UncheckedIOException(e);
+    } finally {
+      budget.free(to - from);
     }
   }
 
-  private void parseValue(int depth) {
-    switch (peek()) {
-      case '"' -> parseString();
-      case '{' -> parseContainer(OBJECT, '}', depth);
-      case '[' -> parseContainer(ARRAY, ']', depth);
-      case 't' -> parseLiteral(BOOLEAN, "true");
-      case 'f' -> parseLiteral(BOOLEAN, "false");
-      case 'n' -> parseLiteral(NULL, "null");
-      default -> parseNumber();
+  private void addToken(JsonParser parser, @Nullable JsonToken token, int depth) throws IOException {
+    if (token == null) {
+      throw syntaxError(end - start);
+    }
+    skipSeparators();
+    switch (token) {
+      case START_OBJECT -> addContainer(parser, OBJECT, depth);
+      case START_ARRAY -> addContainer(parser, ARRAY, depth);
+      case FIELD_NAME, VALUE_STRING -> addString();
+      case VALUE_NUMBER_INT -> addUnquoted(NUMBER, parser.getTextLength());
+      case VALUE_NUMBER_FLOAT -> addUnquoted(NUMBER | COMPLEX, parser.getTextLength());
+      default -> addUnquoted(token.isBoolean() ? BOOLEAN : NULL, parser.getTextLength());
     }
   }
 
-  private void parseContainer(int kind, char closing, int depth) {
+  /** Advances to the parser's current token. The parser's own locations would allocate an object each. */
+  private void skipSeparators() {
+    while (bytes[at] <= ' ' || bytes[at] == ',' || bytes[at] == ':') {
+      at++;
+    }
+  }
+
+  private void addContainer(JsonParser parser, int kind, int depth) throws IOException {
     if (depth == MAX_DEPTH) {
       throw PayloadReader.tooDeep();
     }
     int token = add(kind, 0, 0);
-    int size = 0;
+    int children = 0;
     at++;
-    for (; peek() != closing; size++) {
-      if (size > 0) {
-        expect(',');
-      }
-      if (kind == OBJECT) {
-        parseString();
-        expect(':');
-      }
-      parseValue(depth + 1);
+    for (JsonToken child = parser.nextToken(); !child.isStructEnd(); child = parser.nextToken(), children++) {
+      addToken(parser, child, depth + 1);
     }
+    skipSeparators();
     at++;
-    tape[token + 1] = size;
+    tape[token + 1] = kind == OBJECT ? children / 2 : children;
     tape[token + 2] = used;
   }
 
-  private void parseString() {
-    expect('"');
-    int from = at;
+  /** Finds the end of a string, which the parser validates only when it advances to the next token. */
+  private void addString() {
+    int from = at + 1;
     int kind = STRING;
-    for (at = ByteScan.escaped(bytes, at, end); !accept('"'); at = ByteScan.escaped(bytes, at, end)) {
+    int to = ByteScan.escaped(bytes, from, end);
+    for (; to < end && bytes[to] == '\\'; to = ByteScan.escaped(bytes, Math.min(end, to + 2), end)) {
       kind |= COMPLEX;
-      if (!accept('\\') || at == end) {
-        throw syntaxError();
-      }
-      if (accept('u')) {
-        for (int digitsEnd = at + 4; at < digitsEnd; at++) {
-          if (at == end || !HexFormat.isHexDigit(bytes[at])) {
-            throw syntaxError();
-          }
-        }
-      } else if ("\"\\/bfnrt".indexOf(bytes[at++]) < 0) {
-        throw syntaxError();
-      }
     }
-    add(kind, from, at - 1);
+    add(kind, from, to);
+    at = to + 1;
   }
 
-  private void parseLiteral(int kind, String literal) {
-    int from = at;
-    for (int i = 0; i < literal.length(); i++) {
-      if (!accept(literal.charAt(i))) {
-        throw syntaxError();
-      }
-    }
-    add(kind, from, at);
-  }
-
-  private void parseNumber() {
-    int from = at;
-    accept('-');
-    if (!accept('0')) {
-      parseDigits();
-    }
-    int integerEnd = at;
-    if (accept('.')) {
-      parseDigits();
-    }
-    if (accept('e') || accept('E')) {
-      if (!accept('+')) {
-        accept('-');
-      }
-      parseDigits();
-    }
-    if (at - from > JsonLimits.MAX_NUMBER_LENGTH) {
+  private void addUnquoted(int kind, int length) {
+    if (length > JsonLimits.MAX_NUMBER_LENGTH) {
       throw InvalidPayloadException.limit("a number is longer than " + JsonLimits.MAX_NUMBER_LENGTH + " characters");
     }
-    add(at == integerEnd ? NUMBER : NUMBER | COMPLEX, from, at);
-  }
-
-  private void parseDigits() {
-    int from = at;
-    while (at < end && bytes[at] >= '0' && bytes[at] <= '9') {
-      at++;
-    }
-    if (at == from) {
-      throw syntaxError();
-    }
-  }
-
-  /** Skips white space, and returns the next byte, or -1 at the end. */
-  private int peek() {
-    for (; at < end; at++) {
-      byte next = bytes[at];
-      if (next > ' ' || (next != ' ' && next != '\n' && next != '\r' && next != '\t')) {
-        return next & 0xFF;
-      }
-    }
-    return -1;
-  }
-
-  private void expect(char expected) {
-    if (peek() != expected) {
-      throw syntaxError();
-    }
-    at++;
-  }
-
-  private boolean accept(char wanted) {
-    boolean found = at < end && bytes[at] == wanted;
-    at += found ? 1 : 0;
-    return found;
+    add(kind, at, at + length);
+    at += length;
   }
 
   private int add(int kind, int first, int second) {
@@ -197,9 +157,10 @@ final class JsonTape {
     return token;
   }
 
-  private InvalidPayloadException syntaxError() {
+  private InvalidPayloadException syntaxError(long offset) {
     return new InvalidPayloadException("",
-        "it is not JSON (" + (at >= end ? "it ends too early" : "syntax error at byte " + (at - start + 1)) + ")");
+        "it is not JSON (" + (offset >= end - start ? "it ends too early" : "syntax error at byte " + (offset + 1))
+            + ")");
   }
 
   /** Returns the tape's memory to the budget before the end of the value. */
@@ -251,24 +212,14 @@ final class JsonTape {
     // The text and the copies that a caller makes of it are garbage before the next call.
     budget.allocate(6L * length);
     budget.free(6L * length);
-    String raw = new String(bytes, from(token), length, UTF_8);
-    return isSimple(token) || kind(token) != STRING ? raw : unescape(raw);
-  }
-
-  private static String unescape(String raw) {
-    StringBuilder text = new StringBuilder(raw.length());
-    for (int i = 0; i < raw.length();) {
-      char next = raw.charAt(i++);
-      if (next != '\\') {
-        text.append(next);
-      } else if (raw.charAt(i) == 'u') {
-        text.append((char) HexFormat.fromHexDigits(raw, i + 1, i + 5));
-        i += 5;
-      } else {
-        text.append("\"\\/\b\f\n\r\t".charAt("\"\\/bfnrt".indexOf(raw.charAt(i++))));
-      }
+    if (isSimple(token) || kind(token) != STRING) {
+      return new String(bytes, from(token), length, UTF_8);
     }
-    return text.toString();
+    try (JsonParser quoted = PARSERS.createParser(new String(bytes, from(token) - 1, length + 2, UTF_8))) {
+      return quoted.nextTextValue();
+    } catch (IOException e) {
+      throw new UncheckedIOException(e);
+    }
   }
 
   /** Returns the error for a value of the wrong kind. */

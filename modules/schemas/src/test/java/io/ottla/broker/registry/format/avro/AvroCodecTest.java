@@ -131,6 +131,26 @@ class AvroCodecTest {
   }
 
   @Test
+  void tokensAreFoundAfterWhiteSpaceAndTextOfAnyLength() {
+    ParsedSchema schema = schema("{'type':'array','items':ORDER}");
+    String compact = Avro.json("[" + "{'id':-12,'note':'é]😀\\\\'},".repeat(5_000) + "{'id':0,'note':null}]");
+    String spaced = " " + compact.replaceAll("[,:{}]", " \r\n$0\t") + "\n";
+    assertThat(Avro.decode(schema, JsonMapping.PLAIN, Avro.encode(schema, JsonMapping.PLAIN, spaced)))
+        .isEqualTo(compact);
+  }
+
+  @Test
+  void everyPrefixOfAValueIsNotJson() {
+    ParsedSchema schema = schema("ORDER");
+    String json = Avro.json("{'id':-1.0e1, 'note':'a\\u0061\\\\', 'x':[true,null]}");
+    for (int length = 0; length < json.length(); length++) {
+      String prefix = json.substring(0, length);
+      assertThat(catchThrowableOfType(InvalidPayloadException.class,
+          () -> Avro.encode(schema, JsonMapping.PLAIN, prefix))).as(prefix).hasMessageContaining("not JSON");
+    }
+  }
+
+  @Test
   void theProxyMappingIsAvrosJsonEncoding() {
     ParsedSchema schema = schema("{'type':'array','items':['null',ORDER,PRICE,DATE]}");
     String json = Avro.json("[null,{'shop.Order':{'id':1,'note':{'string':'x'}}},{'bytes':'ÿ'},{'int':3}]");
