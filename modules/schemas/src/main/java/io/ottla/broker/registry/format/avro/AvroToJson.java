@@ -37,8 +37,8 @@ final class AvroToJson {
 
   private void write(AvroType type, int depth) throws IOException {
     switch (type.kind) {
-      case NULL -> JsonText.writeAscii("null", out);
-      case BOOLEAN -> JsonText.writeAscii(Boolean.toString(in.readBoolean()), out);
+      case NULL -> JsonStrings.writeAscii("null", out);
+      case BOOLEAN -> JsonStrings.writeAscii(Boolean.toString(in.readBoolean()), out);
       case INT -> writeInteger(type, in.readInt());
       case LONG -> writeInteger(type, in.readLong());
       case FLOAT -> {
@@ -52,7 +52,7 @@ final class AvroToJson {
       case BYTES -> writeBinary(type, in.readLength());
       case FIXED -> writeBinary(type, type.fixedSize);
       case STRING -> writeString(in.readLength());
-      case ENUM -> writeName(JsonText.quoted(in.readSymbol(type)));
+      case ENUM -> writeName(JsonStrings.quoted(in.readSymbol(type)));
       case RECORD -> writeRecord(type, PayloadReader.deeper(depth));
       case ARRAY, MAP -> writeItems(type, PayloadReader.deeper(depth));
       case UNION -> writeUnion(type, depth);
@@ -69,7 +69,7 @@ final class AvroToJson {
   }
 
   private void writeAscii(String text, boolean quoted) {
-    JsonText.writeAscii(quoted ? '"' + text + '"' : text, out);
+    JsonStrings.writeAscii(quoted ? '"' + text + '"' : text, out);
   }
 
   private void writeName(byte[] quoted) {
@@ -79,7 +79,7 @@ final class AvroToJson {
 
   private int writeString(int length) {
     int from = in.takeString(length);
-    JsonText.writeUtf8(in.bytes(), from, from + length, out);
+    JsonStrings.writeUtf8(in.bytes(), from, from + length, out);
     return from;
   }
 
@@ -87,7 +87,7 @@ final class AvroToJson {
     int from = in.takeStoredBinary(type, length);
     int to = from + length;
     if (!plain) {
-      JsonText.writeLatin1(in.bytes(), from, to, out);
+      JsonStrings.writeLatin1(in.bytes(), from, to, out);
     } else if (type.decimal != null) {
       writeAscii(type.decimal.format(in.bytes(), from, length, budget), true);
     } else {
@@ -151,7 +151,7 @@ final class AvroToJson {
     write(branch, depth);
     if (branch.kind != Schema.Type.NULL && (!plain || isAmbiguous(union, branch, start, depth))) {
       budget.spend(branch.name.length() / 16 + (out.size() - start) / 256);
-      byte[] name = JsonText.quoted(branch.name);
+      byte[] name = JsonStrings.quoted(branch.name);
       byte[] opening = new byte[name.length + 2];
       opening[0] = '{';
       System.arraycopy(name, 0, opening, 1, name.length);

@@ -26,7 +26,7 @@ final class AvroType {
 
     Field(String name, List<String> aliases, AvroType type) {
       this.name = name;
-      this.quotedName = JsonText.quoted(name);
+      this.quotedName = JsonStrings.quoted(name);
       this.aliases = aliases;
       this.type = type;
     }

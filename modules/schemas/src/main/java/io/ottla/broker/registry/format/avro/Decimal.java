@@ -106,7 +106,7 @@ record Decimal(int precision, int scale) {
     try {
       return new BigDecimal(text).stripTrailingZeros();
     } catch (NumberFormatException | ArithmeticException e) {
-      throw new InvalidPayloadException("", JsonText.excerpt(text) + " is not a decimal number");
+      throw new InvalidPayloadException("", JsonStrings.excerpt(text) + " is not a decimal number");
     }
   }
 

@@ -133,7 +133,7 @@ final class Defaults {
       case LONG -> value.isIntegralNumber() && value.canConvertToLong();
       case FLOAT, DOUBLE -> value.isNumber() || ScalarEncoder.nonFinite(value.asText()) != null;
       case STRING -> value.isTextual();
-      case BYTES, FIXED -> value.isTextual() && JsonText.latin1(value.textValue()) != null;
+      case BYTES, FIXED -> value.isTextual() && JsonStrings.latin1(value.textValue()) != null;
       case ENUM -> value.isTextual() && type.indexes.containsKey(value.textValue());
       case ARRAY -> value.isArray();
       case MAP, RECORD -> value.isObject();

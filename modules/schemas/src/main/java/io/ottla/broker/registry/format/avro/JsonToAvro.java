@@ -353,9 +353,9 @@ final class JsonToAvro {
       }
       InvalidPayloadException failure = failure(union.children[i], token, depth);
       if (failure == null && found != NO_BRANCH) {
-        String first = JsonText.excerpt(union.children[found].name);
+        String first = JsonStrings.excerpt(union.children[found].name);
         throw new InvalidPayloadException("", "the value fits the branches " + first + " and "
-            + JsonText.excerpt(union.children[i].name) + "; select one, as in {" + first + ":value}");
+            + JsonStrings.excerpt(union.children[i].name) + "; select one, as in {" + first + ":value}");
       }
       if (failure == null) {
         found = i;

@@ -87,7 +87,7 @@ final class ScalarEncoder {
     boolean mayBeAmount = type.ignoredDecimal || (fallback && type.isBinary() && type.decimal == null);
     if (plain && mayBeAmount && json.kind(token) == JsonTape.STRING
         && Decimal.looksLikeNumber(json.text(token))) {
-      throw invalid(JsonText.excerpt(json.text(token)) + " would be read as base64, because the schema's decimal is "
+      throw invalid(JsonStrings.excerpt(json.text(token)) + " would be read as base64, because the schema's decimal is "
           + "treated as plain bytes; correct its logicalType, precision and scale, or send the record in binary");
     }
   }
@@ -182,7 +182,7 @@ final class ScalarEncoder {
     String symbol = json.text(token);
     Integer index = type.indexes.get(symbol);
     if (index == null) {
-      throw invalid(JsonText.excerpt(symbol) + " is not a symbol of the " + type.describe());
+      throw invalid(JsonStrings.excerpt(symbol) + " is not a symbol of the " + type.describe());
     }
     return index;
   }
@@ -196,7 +196,7 @@ final class ScalarEncoder {
       return fixed ? signExtended(unscaled, type, token) : unscaled;
     }
     require(type, token, JsonTape.STRING);
-    byte[] bytes = plain ? base64(json.text(token)) : JsonText.latin1(json.text(token));
+    byte[] bytes = plain ? base64(json.text(token)) : JsonStrings.latin1(json.text(token));
     if (bytes == null) {
       throw invalid(plain ? "the string is not base64" : "the string has a character above U+00FF, which is no byte");
     }

@@ -162,7 +162,7 @@ final class SchemaPrecheck {
     String full = name.contains(".") || namespace.isEmpty() ? name : namespace + "." + name;
     if (full.length() > MAX_NAME_LENGTH) {
       throw InvalidSchemaException
-          .tooLarge("The name " + JsonText.excerpt(full) + " is longer than " + MAX_NAME_LENGTH + " characters.");
+          .tooLarge("The name " + JsonStrings.excerpt(full) + " is longer than " + MAX_NAME_LENGTH + " characters.");
     }
     countCharacters(full);
     return full.lastIndexOf('.') == 0 ? full.substring(1) : full;
@@ -170,7 +170,7 @@ final class SchemaPrecheck {
 
   private void checkName(String name, String definition) {
     if (checksNames && !NameValidator.UTF_VALIDATOR.validate(name).isOK()) {
-      throw invalid("the name " + JsonText.excerpt(name) + " in " + definition
+      throw invalid("the name " + JsonStrings.excerpt(name) + " in " + definition
           + " must start with a letter or _, and contain only letters, digits and _");
     }
   }

@@ -57,6 +57,7 @@ class AvroCodecTest {
       'long' | -9223372036854775808 | ffffffffffffffffff01 |
       'int' | 1.0e1 | 14 | 10
       'string' | '\\n\\u0001\\ud83d\\ude00' | 0c0a01f09f9880 | '\\n\\u0001😀'
+      'string' | '\\b\\f\\u001F/\\t' | 0a080c1f2f09 | '\\u0008\\u000c\\u001f/\\t'
       'bytes' | '/wA=' | ff00 |
       'float' | 'NaN' | 0000c07f |
       'double' | -0.0 | 0000000000000080 |
