@@ -27,9 +27,15 @@ public record Reply(URI server, int status, HttpHeaders headers, byte[] body) {
     try {
       return Json.parse(body);
     } catch (IOException e) {
-      throw new CommandFailure(ExitCode.FAILED, server + " returned status " + status + " with a body that is not JSON",
-          "check that the URL is the client port of an Ottla broker");
+      throw unexpectedBody("JSON");
     }
+  }
+
+  /** Returns the failure for a body that is not what an Ottla broker returns. */
+  public CommandFailure unexpectedBody(String expected) {
+    return new CommandFailure(ExitCode.FAILED,
+        server + " returned status " + status + " with a body that is not " + expected,
+        "check that the URL is the client port of an Ottla broker");
   }
 
   /** Returns the {@code error_code} of an error body, or the HTTP status if the body has none. */

@@ -1,9 +1,18 @@
 package io.ottla.cli.consume;
 
+import com.fasterxml.jackson.core.JsonGenerator;
+import com.fasterxml.jackson.core.JsonParser;
+import com.fasterxml.jackson.core.JsonToken;
+import com.fasterxml.jackson.databind.DeserializationFeature;
 import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.ObjectReader;
+import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.ottla.cli.client.Reply;
 import io.ottla.cli.terminal.CommandFailure;
 import io.ottla.cli.terminal.Json;
+import java.io.IOException;
+import java.io.StringWriter;
+import java.util.ArrayList;
 import java.util.Base64;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -19,6 +28,9 @@ import org.jspecify.annotations.Nullable;
 record FetchedRecord(String topic, int partition, long offset, @Nullable Long timestamp, byte @Nullable [] key,
     byte @Nullable [] value, @Nullable String headers, @Nullable Decoding keyDecoding,
     @Nullable Decoding valueDecoding) {
+  private static final ObjectReader MEMBERS =
+      Json.mapper().reader().without(DeserializationFeature.FAIL_ON_TRAILING_TOKENS);
+
   /** Converts an element of a page, or a record event of a live tail. */
   static FetchedRecord of(JsonNode json) {
     JsonNode headers = json.path("headers");
@@ -33,12 +45,58 @@ record FetchedRecord(String topic, int partition, long offset, @Nullable Long ti
   }
 
   /**
-   * Parses the response to a read or a poll.
+   * Parses the response to a read or a poll. It streams, because a tree of the page would slow {@code consume} down.
    *
-   * @throws CommandFailure if the body is not JSON
+   * @throws CommandFailure if the body is not a JSON array of objects
    */
   static List<FetchedRecord> listOf(Reply page) {
-    List<FetchedRecord> scanned = PageScanner.scan(page.body());
-    return scanned != null ? scanned : page.json().valueStream().map(FetchedRecord::of).toList();
+    try (JsonParser json = Json.mapper().createParser(page.body())) {
+      json.disable(JsonParser.Feature.STRICT_DUPLICATE_DETECTION);
+      List<FetchedRecord> records = new ArrayList<>();
+      boolean isArray = json.nextToken() == JsonToken.START_ARRAY;
+      while (json.nextToken() == JsonToken.START_OBJECT) {
+        records.add(read(json));
+      }
+      if (!isArray || !json.hasToken(JsonToken.END_ARRAY) || json.nextToken() != null)
+        throw page.unexpectedBody("an array of records");
+      return records;
+    } catch (IOException e) {
+      throw page.unexpectedBody("JSON");
+    }
+  }
+
+  private static FetchedRecord read(JsonParser json) throws IOException {
+    String topic = "";
+    int partition = 0;
+    long offset = 0;
+    Long timestamp = null;
+    byte[] key = null;
+    byte[] value = null;
+    String headers = null;
+    ObjectNode others = Json.object();
+    for (String name = json.nextFieldName(); name != null; name = json.nextFieldName()) {
+      boolean isText = json.nextToken() == JsonToken.VALUE_STRING;
+      switch (name) {
+        case "topic" -> topic = json.getText();
+        case "partition" -> partition = json.getIntValue();
+        case "offset" -> offset = json.getLongValue();
+        case "timestamp" -> timestamp = json.getValueAsLong();
+        case "key" -> key = isText ? Base64.getDecoder().decode(json.getText()) : null;
+        case "value" -> value = isText ? Base64.getDecoder().decode(json.getText()) : null;
+        case "headers" -> headers = compactHeaders(json);
+        default -> others.set(name, MEMBERS.readTree(json));
+      }
+      json.skipChildren();
+    }
+    return new FetchedRecord(topic, partition, offset, timestamp, key, value, headers,
+        others.isEmpty() ? null : Decoding.of(others, "key"), others.isEmpty() ? null : Decoding.of(others, "value"));
+  }
+
+  private static @Nullable String compactHeaders(JsonParser json) throws IOException {
+    StringWriter text = new StringWriter();
+    try (JsonGenerator copy = Json.mapper().createGenerator(text)) {
+      copy.copyCurrentStructure(json);
+    }
+    return text.toString().startsWith("[{") ? text.toString() : null;
   }
 }

@@ -19,11 +19,10 @@ import java.nio.charset.StandardCharsets;
 import java.util.Base64;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 import java.util.Random;
 import org.junit.jupiter.api.Test;
 
-/** Compares the page scanner and the formatter with a reference that uses Jackson's tree and generator. */
+/** Compares the streaming parser and the formatter with a reference that uses Jackson's tree and generator. */
 final class RecordLineTest {
   private static final List<String> PIECES = List.of("{", "}", "[", "]", ",", ":", " ", "\"", "\\", "/", "\n", "\r",
       "\t", "\b", "\f", "\0", "\u001f", "\u007f", "\u2028", "\ufeff", "é", "😀", "null", "true", "1.50", "-0", "1e400",
@@ -50,7 +49,7 @@ final class RecordLineTest {
   }
 
   @Test
-  void pagesInTheBrokersLayoutTakeTheFastPath() throws IOException {
+  void pagesInTheBrokersLayoutEqualTheReference() throws IOException {
     for (int seed = 0; seed < 300; seed++) {
       Random random = new Random(seed);
       ArrayNode page = Json.array();
@@ -63,10 +62,10 @@ final class RecordLineTest {
           record.withArrayProperty("headers").addObject().put("key", "é😀]}" + header).set("value", other.get("key"));
         }
       }
-      List<FetchedRecord> scanned = Objects.requireNonNull(PageScanner.scan(reply(Json.compact(page)).body()));
-      assertThat(scanned).hasSize(page.size());
-      for (int i = 0; i < scanned.size(); i++) {
-        assertThat(RecordLine.of(scanned.get(i))).as("seed %d", seed)
+      List<FetchedRecord> parsed = FetchedRecord.listOf(reply(Json.compact(page)));
+      assertThat(parsed).hasSize(page.size());
+      for (int i = 0; i < parsed.size(); i++) {
+        assertThat(RecordLine.of(parsed.get(i))).as("seed %d", seed)
             .isEqualTo(reference(page.get(i)).getBytes(StandardCharsets.UTF_8));
       }
     }
@@ -77,7 +76,7 @@ final class RecordLineTest {
     String record = "{\"topic\":\"t\",\"key\":null,\"value\":\"Yg==\",\"partition\":0,\"offset\":12,\"timestamp\":5,"
         + "\"headers\":[{\"key\":\"h\",\"value\":null}]}";
     String page = "[" + record + "," + record + "]";
-    assertThat(PageScanner.scan(reply(page).body())).hasSize(2);
+    assertThat(FetchedRecord.listOf(reply(page))).hasSize(2);
     for (int length = 1; length <= page.length(); length++) {
       Reply reply = reply(length < page.length() ? page.substring(0, length) : page + "[]");
       assertThatThrownBy(() -> FetchedRecord.listOf(reply)).isInstanceOf(CommandFailure.class)

@@ -78,7 +78,8 @@ enum TimeType {
       };
     } catch (DateTimeException e) {
       throw new InvalidPayloadException("",
-          JsonStrings.excerpt(text) + " is not a " + logicalName + "; expected a number or a text such as " + example());
+          JsonStrings.excerpt(text) + " is not a " + logicalName + "; expected a number or a text such as "
+              + example());
     } catch (ArithmeticException e) {
       throw new InvalidPayloadException("", JsonStrings.excerpt(text) + " is outside the range of " + logicalName);
     }
