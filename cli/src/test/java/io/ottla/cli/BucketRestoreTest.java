@@ -1,10 +1,12 @@
 package io.ottla.cli;
 
+import static com.github.tomakehurst.wiremock.client.WireMock.equalToJson;
 import static com.github.tomakehurst.wiremock.client.WireMock.jsonResponse;
 import static com.github.tomakehurst.wiremock.client.WireMock.matchingJsonPath;
 import static com.github.tomakehurst.wiremock.client.WireMock.noContent;
 import static com.github.tomakehurst.wiremock.client.WireMock.okJson;
 import static com.github.tomakehurst.wiremock.client.WireMock.post;
+import static com.github.tomakehurst.wiremock.client.WireMock.postRequestedFor;
 import static com.github.tomakehurst.wiremock.client.WireMock.put;
 import static com.github.tomakehurst.wiremock.client.WireMock.putRequestedFor;
 import static com.github.tomakehurst.wiremock.client.WireMock.urlPathEqualTo;
@@ -34,11 +36,7 @@ class BucketRestoreTest {
   void bucketAndBroker() {
     SERVER.answer("/storage/clusters", """
         {"url":"s3://logs","cluster_id":"c1","clusters":[{"cluster_id":"c0"}]}""");
-    SERVER.answer("/storage/clusters/c0/checkpoint", """
-        {"checkpoint":{"format":2,"cluster_id":"c0","configs":{},"read_only_configs":{},"next_producer_id":0,
-         "groups":[{"group":"g","offsets":[{"topic":"t","partition":0,"offset":15}]}],
-         "topics":[{"name":"t","id":"x","partitions":1,"replication_factor":1,"configs":{},
-          "remote":{"kind":"TIERED","origins":[],"logs":[{"generation":1,"start_offset":0,"end_offset":20}]}}]}}""");
+    checkpoint("{}");
     SERVER.stubFor(post("/storage/restored-topics").willReturn(okJson("""
         {"partitions":[{"partition_id":0,"start_offset":0,"end_offset":10,"loss":"objects are missing"}]}""")));
     Stream.of("/topics", "/topics/t/configs", "/consumer-groups")
@@ -46,6 +44,15 @@ class BucketRestoreTest {
     SERVER.stubFor(post(C + "/topics/t/configs:alter").willReturn(okJson("{}")));
     SERVER.stubFor(put(OFFSETS).willReturn(noContent()));
     SERVER.stubFor(post("/storage/clusters/c0/restored").willReturn(noContent()));
+  }
+
+  private static void checkpoint(String configs) {
+    SERVER.answer("/storage/clusters/c0/checkpoint", """
+        {"checkpoint":{"format":2,"cluster_id":"c0","configs":%s,"read_only_configs":{},"next_producer_id":0,
+         "groups":[{"group":"g","offsets":[{"topic":"t","partition":0,"offset":15}]}],
+         "topics":[{"name":"t","id":"x","partitions":1,"replication_factor":1,"configs":{},
+          "remote":{"kind":"TIERED","origins":[],"logs":[{"generation":1,"start_offset":0,"end_offset":20}]}}]}}"""
+        .formatted(configs));
   }
 
   private Outcome restore(String options) {
@@ -59,6 +66,16 @@ class BucketRestoreTest {
     assertThat(outcome.err()).contains("lowered from 15").containsOnlyOnce("t-0: objects are missing");
     SERVER.verify(
         putRequestedFor(urlPathEqualTo(OFFSETS)).withRequestBody(matchingJsonPath("$.offsets[?(@.offset == 10)]")));
+  }
+
+  @Test
+  void theRemovedSettingsOfAnUpgradedClusterAreSkipped() {
+    checkpoint("""
+        {"share.retention.hold.enable":"true","unnamed.client.retry.order.enable":"true","num.partitions":"4"}""");
+    SERVER.stubFor(post(C + "/broker-configs:alter").willReturn(noContent()));
+    restore("");
+    SERVER.verify(1, postRequestedFor(urlPathEqualTo(C + "/broker-configs:alter")).withRequestBody(
+        equalToJson("{\"data\":[{\"name\":\"num.partitions\",\"value\":\"4\"}],\"validate_only\":false}")));
   }
 
   @Test

@@ -27,6 +27,8 @@ final class ClusterState {
   private static final Set<String> ENDANGERS_RECORDS = Set.of("log.remote.backup.enable=false",
       "remote.log.copy.disable=true", "remote.log.delete.on.disable=true", "remote.recovery.accept.loss=true",
       "unclean.leader.election.enable=true", "unclean.recovery=last-known-leader");
+  /** Settings of release 0.4.0 that this version lacks. The backups and checkpoints of upgraded clusters have them. */
+  private static final Set<String> REMOVED = Set.of("share.retention.hold.enable", "unnamed.client.retry.order.enable");
   private static final String DEFAULT_REPLICATION_FACTOR = "default.replication.factor";
   private static final String REGISTRY_LIMIT = "schema.registry.max.bytes";
 
@@ -51,7 +53,7 @@ final class ClusterState {
       pendingUsers = restoreAcls(cluster, "no topic was restored");
     }
     Map<String, String> defaults = Restore.configs(cluster.path("configs"));
-    defaults.keySet().removeIf(ClusterState::isNeverRestored); // the CLI of release 0.3 saves them
+    defaults.keySet().removeIf(name -> isNeverRestored(name) || REMOVED.contains(name)); // older backups have them
     defaults.remove(DefaultMessages.MAX_ID); // it is restored with the schemas
     // A registry may exceed a limit that was lowered later, so only a higher limit is set before the import.
     String lowerLimit = whole && lowersRegistryLimit(defaults) ? defaults.remove(REGISTRY_LIMIT) : null;
