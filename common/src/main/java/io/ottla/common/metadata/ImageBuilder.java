@@ -33,7 +33,7 @@ public final class ImageBuilder {
   private TreePMap<String, UUID> topicIdsByName = TreePMap.empty();
   private TreePMap<ConfigResource, TreePMap<String, String>> configs = TreePMap.empty();
   private long nextProducerId;
-  private int level = MetadataLevel.FIRST;
+  private int level = OldLevels.FIRST;
   private SecurityImage security = SecurityImage.EMPTY;
   private QueueImage queues = QueueImage.EMPTY;
   private RemoteImage remote = RemoteImage.EMPTY;
@@ -77,7 +77,7 @@ public final class ImageBuilder {
       case ConfigRecord(ConfigResource resource, String key, String value) when value != null ->
           add(resource, key, value);
       case FeatureLevel(String name, int next) when name.equals(MetadataLevel.FEATURE) -> {
-        require(level == MetadataLevel.FIRST, "level " + next + " after level " + level);
+        require(level == OldLevels.FIRST, "level " + next + " after level " + level);
         level = MetadataLevel.requireSupported(next);
       }
       case SchemaRecord schema -> addSchema(schema);

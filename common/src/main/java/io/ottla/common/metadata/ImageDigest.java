@@ -61,7 +61,7 @@ final class ImageDigest {
       // Omitted when zero, so that images that predate producer ids keep their digest.
       longNumber(image.nextProducerId());
     }
-    if (image.level() > MetadataLevel.FIRST) {
+    if (image.level() > OldLevels.FIRST) {
       number(image.level());
       flush();
       hash.update(MetadataJson.encode(SecurityRecords.of(image.security())));

@@ -37,7 +37,7 @@ import org.pcollections.TreePMap;
 public final class MetadataImage {
   /** The image before the first log entry. */
   public static final MetadataImage EMPTY = new MetadataImage(0, 0, TreePMap.empty(), HashTreePMap.empty(),
-      TreePMap.empty(), TreePMap.empty(), 0, MetadataLevel.FIRST, SecurityImage.EMPTY, QueueImage.EMPTY,
+      TreePMap.empty(), TreePMap.empty(), 0, OldLevels.FIRST, SecurityImage.EMPTY, QueueImage.EMPTY,
       RegistryImage.EMPTY, RemoteImage.EMPTY, MirrorImage.EMPTY);
 
   private final long index;

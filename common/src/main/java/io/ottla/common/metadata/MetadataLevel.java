@@ -14,22 +14,15 @@ import java.util.TreeMap;
  */
 public final class MetadataLevel {
   public static final String FEATURE = "metadata.level";
-  /** The initial metadata level, which also applies to clusters created before metadata levels existed. */
-  public static final int FIRST = 1;
-  /** The metadata level that adds support for users, API keys, ACLs and quotas. */
-  public static final int SECURITY = 2;
-  /** The metadata level that adds support for the groups of Kafka clients, SCRAM credentials, schemas and queues. */
-  public static final int KAFKA_PROTOCOL = 3;
-  /** The metadata level for all settings, stored records and requests between nodes that version 0.3 adds. */
-  public static final int RELEASE_0_3 = 4;
-  /** The metadata level for all settings, stored records and requests between nodes that version 0.4 adds. */
+  /** The level of release 0.4, and the lowest at which a broker serves requests. */
   public static final int RELEASE_0_4 = 5;
   /** The metadata level for all settings, stored records and requests between nodes that version 0.5 adds. */
   public static final int RELEASE_0_5 = 6;
-  /** The supported range assumed for a node that reports none because its version predates metadata levels. */
-  public static final FeatureRange BEFORE_LEVELS = new FeatureRange(FIRST, FIRST);
-  /** The levels that this version supports. Tests set the system property to emulate an older version. */
-  public static final FeatureRange SUPPORTED = new FeatureRange(FIRST,
+  /**
+   * The levels that this version can replay, which include the {@link OldLevels} that it migrates. Tests set the system
+   * property to emulate the last release.
+   */
+  public static final FeatureRange SUPPORTED = new FeatureRange(OldLevels.FIRST,
       Integer.getInteger("ottla.metadata.level.newest", RELEASE_0_5));
   /** The supported feature ranges that a broker of this version reports when it registers. */
   public static final SortedMap<String, FeatureRange> FEATURES = Collections

@@ -10,6 +10,7 @@ import io.ottla.common.metadata.MetadataLevel;
 import io.ottla.common.metadata.MetadataRecord;
 import io.ottla.common.metadata.MetadataRecord.ConfigRecord;
 import io.ottla.common.metadata.MetadataRecord.FeatureLevel;
+import io.ottla.common.metadata.OldLevels;
 import io.ottla.common.metadata.settings.ClusterConfigs;
 import io.ottla.common.security.User;
 import io.ottla.common.wire.admin.UpdateFeaturesRequest;
@@ -27,7 +28,7 @@ final class FeatureControl {
 
   /** Returns the range of metadata levels in a broker's registered features. */
   static FeatureRange levels(Map<String, FeatureRange> features) {
-    return features.getOrDefault(MetadataLevel.FEATURE, MetadataLevel.BEFORE_LEVELS);
+    return features.getOrDefault(MetadataLevel.FEATURE, OldLevels.ONLY_FIRST);
   }
 
   /** Returns the highest metadata level that this controller and all registered brokers support. */
@@ -38,7 +39,7 @@ final class FeatureControl {
 
   /** Returns whether the cluster is new. The first entry of every version has stored the cluster settings. */
   static boolean needsBootstrap(MetadataImage image) {
-    return image.level() == MetadataLevel.FIRST && image.configs(ConfigResource.CLUSTER).isEmpty();
+    return image.level() == OldLevels.FIRST && image.configs(ConfigResource.CLUSTER).isEmpty();
   }
 
   /** Returns a new cluster's first records: the highest supported metadata level and the administrator, if any. */

@@ -10,6 +10,7 @@ import io.ottla.common.metadata.MetadataRecord.ConfigRecord;
 import io.ottla.common.metadata.MetadataRecord.FeatureLevel;
 import io.ottla.common.metadata.MetadataRecord.SchemaRecord;
 import io.ottla.common.metadata.MetadataRecord.SecurityRecord;
+import io.ottla.common.metadata.OldLevels;
 import io.ottla.common.metadata.PartitionState;
 import io.ottla.common.metadata.SecurityRecords;
 import io.ottla.common.metadata.TopicImage;
@@ -36,7 +37,7 @@ final class SnapshotWriter {
 
   void write() throws IOException {
     line(new Typed("Snapshot", new ImageSnapshot.Header(image.index(), image.term())));
-    if (image.level() > MetadataLevel.FIRST) {
+    if (image.level() > OldLevels.FIRST) {
       line(RecordJson.stored(new FeatureLevel(MetadataLevel.FEATURE, image.level())));
     }
     for (BrokerRegistration broker : image.brokers().values()) {

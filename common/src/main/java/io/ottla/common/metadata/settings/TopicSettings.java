@@ -163,7 +163,7 @@ public final class TopicSettings {
     return number(TopicConfigs.RETENTION_MS);
   }
 
-  /** Returns how much longer unsettled records are kept. The value applies only from metadata level 4. */
+  /** Returns how much longer unsettled records are kept. */
   public long retentionQueueGraceMs() {
     return number(TopicConfigs.RETENTION_QUEUE_GRACE_MS);
   }
