@@ -235,7 +235,8 @@ public final class TopicConfigs {
         ConfigKey.number(RETENTION_MS, "log.retention.ms", 7 * DAY_MS, -1, MAX, "milliseconds; -1 for no limit",
             "The retention time. A segment is deleted when all of its records are older than this."),
         ConfigKey.number(RETENTION_QUEUE_GRACE_MS, ClusterConfigs.QUEUE_GRACE_MS, 7 * DAY_MS, 0, MAX, MILLIS,
-            "How much longer `retention.ms` and compaction keep a record that a queue or subscription has not settled."),
+            "How much longer `retention.ms` and compaction keep a record that a queue or subscription has not "
+                + "settled."),
         ConfigKey.number(SEGMENT_BYTES, "log.segment.bytes", 1 << 30, 1024, MAX_INT, BYTES,
             "The segment size at which the log rolls to a new segment. A larger batch gets its own segment."),
         ConfigKey.number(SEGMENT_INDEX_BYTES, "log.index.size.max.bytes", 10_485_760, 4, MAX_INT, BYTES,
