@@ -37,6 +37,8 @@ import org.junit.jupiter.params.provider.CsvSource;
 /** Restores a backup of format 1 into a broker that accepts one record per request. */
 class RestoreTopicsTest {
   private static final String C = StubbedServer.CLUSTER;
+  private static final List<String> REMOVED_SETTINGS =
+      List.of("share.retention.hold.enable", "unnamed.client.retry.order.enable");
 
   @RegisterExtension
   private static final StubbedServer SERVER = new StubbedServer();
@@ -183,6 +185,20 @@ class RestoreTopicsTest {
     assertThat(restore().exitCode()).isZero();
     SERVER.verify(applied ? 1 : 0,
         postRequestedFor(urlPathEqualTo(C + "/broker-configs:alter")).withRequestBody(containing(name)));
+  }
+
+  /** Release 0.4.0 wrote this backup of a cluster whose metadata level it had raised. */
+  @Test
+  void theRemovedSettingsOfAnUpgradedClusterAreSkipped() throws IOException {
+    Path upgraded = Path.of("src/test/resources/upgraded-backup");
+    assertThat(Files.readString(upgraded.resolve("cluster.json"))).contains(REMOVED_SETTINGS);
+
+    Outcome outcome = SERVER.run(new Cli(backup), "restore", upgraded.toString());
+
+    assertThat(outcome.exitCode()).as(outcome.err()).isZero();
+    assertThat(SERVER.findAll(postRequestedFor(urlPathEqualTo(C + "/broker-configs:alter")))).singleElement()
+        .satisfies(request -> assertThat(request.getBodyAsString()).contains("broker.degraded.enable")
+            .doesNotContain(REMOVED_SETTINGS));
   }
 
   @Test
