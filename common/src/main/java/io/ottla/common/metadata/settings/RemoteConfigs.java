@@ -32,11 +32,6 @@ public final class RemoteConfigs {
     return !key.name().equals(STORAGE_ENABLE);
   }
 
-  /** Returns whether this is a setting of tiered storage with its default, which a cluster without the feature has. */
-  public static boolean isDefault(ConfigKey key, String canonicalValue) {
-    return key.defaultValue().equals(canonicalValue) && all().stream().anyMatch(own -> own.name().equals(key.name()));
-  }
-
   static List<ConfigKey> all() {
     return Stream.of(
         ConfigKey.flag(STORAGE_ENABLE, DEFAULT_STORAGE_ENABLE,
