@@ -56,7 +56,8 @@ class CommandTlsTest {
       }
     });
     server.createContext("/", exchange -> {
-      byte[] body = "{\"data\":[{\"cluster_id\":\"c\",\"topic_name\":\"orders\"}]}".getBytes(StandardCharsets.UTF_8);
+      byte[] body = """
+          {"metadata_level":5,"data":[{"cluster_id":"c","topic_name":"orders"}]}""".getBytes(StandardCharsets.UTF_8);
       exchange.sendResponseHeaders(200, body.length);
       exchange.getResponseBody().write(body);
       exchange.close();
