@@ -279,6 +279,13 @@ public final class ClusterHarness implements BeforeEachCallback, AfterEachCallba
 
   /** Starts all nodes in the given directory, and waits until they are ready. */
   public void start(Path home) throws IOException {
+    prepare(home);
+    startAll(nodes);
+    awaitReady();
+  }
+
+  /** Creates all nodes in the given directory, without starting them. */
+  public void prepare(Path home) throws IOException {
     if (bucketPrefix != null) {
       connectBucket(bucketPrefix);
     }
@@ -297,8 +304,6 @@ public final class ClusterHarness implements BeforeEachCallback, AfterEachCallba
     if (trained) {
       train();
     }
-    startAll(nodes);
-    awaitReady();
   }
 
   private void train() {

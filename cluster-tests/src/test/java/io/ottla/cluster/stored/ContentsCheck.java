@@ -50,6 +50,10 @@ final class ContentsCheck {
         () -> assertThat(summarize(partition)).as("the records of %s", partition).isEqualTo(expected)));
     contents.reads().forEach(this::check);
     contents.passwords().forEach(this::authenticate);
+  }
+
+  /** Waits until every replica of every topic is in sync. */
+  void checkReplicas() {
     for (String topic : cluster.api(cluster.brokers().getFirst()).topics()) {
       Waiting.until("all replicas of " + topic + " are in sync", LIMIT, () -> cluster.isInSync(topic));
     }
