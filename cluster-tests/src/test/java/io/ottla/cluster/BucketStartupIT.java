@@ -64,7 +64,8 @@ class BucketStartupIT {
     produce("tiered");
 
     Path classes = directory.resolve("classes");
-    node.flags().addAll(List.of("-Dremote.storage.url=", "-Xlog:class+load:file=" + classes + "::filecount=0"));
+    node.settings().put("remote.storage.url", "");
+    node.flags().add("-Xlog:class+load:file=" + classes + "::filecount=0");
     restart();
     api().createTopic("plain", 1, 1, LIMIT);
     produce("plain");

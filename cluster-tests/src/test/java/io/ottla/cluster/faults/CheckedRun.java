@@ -88,7 +88,7 @@ public final class CheckedRun {
   }
 
   private void start() throws Exception {
-    options.workloads().stream().filter(type -> !followsUpgrade(type)).forEach(this::create);
+    options.workloads().forEach(this::create);
     // A broker that knows these topics has also applied the earlier users and ACLs.
     RecordedTopics.PARTITIONS.forEach((topic, partitions) -> assertThat(
         adminClient().create("setup", cluster.brokers().getFirst(), topic, partitions, REPLICAS))
@@ -100,28 +100,9 @@ public final class CheckedRun {
     awaitProgress();
   }
 
-  /** Starts the workloads that had to wait for the metadata level to be raised. */
-  void startAfterUpgrade() {
-    for (Class<? extends Workload> type : options.workloads().stream().filter(this::followsUpgrade).toList()) {
-      try {
-        create(type).start();
-      } catch (Exception e) {
-        throw new AssertionError("cannot start " + Implementations.name(type), e);
-      }
-    }
-    awaitProgress();
-  }
-
-  private boolean followsUpgrade(Class<? extends Workload> type) {
-    return options.upgradeFrom != null
-        && Stream.of(type.getAnnotationsByType(Workload.Requires.class)).anyMatch(Workload.Requires::latestLevel);
-  }
-
-  private Workload create(Class<? extends Workload> type) {
+  private void create(Class<? extends Workload> type) {
     String name = Implementations.name(type);
-    Workload workload = ReflectionSupport.newInstance(type, new WorkloadContext(this, name));
-    workloads.put(name, workload);
-    return workload;
+    workloads.put(name, ReflectionSupport.newInstance(type, new WorkloadContext(this, name)));
   }
 
   private RecordingClient adminClient() {

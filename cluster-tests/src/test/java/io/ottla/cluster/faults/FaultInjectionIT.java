@@ -69,7 +69,7 @@ class FaultInjectionIT {
         "metadata.log.retained.entries", "200", "replica.lag.time.max.ms", "4000",
         "controlled.shutdown.max.wait.ms", "15000", "http.produce.timeout.ms", Long.toString(options.produceTimeoutMs))
         .forEach(cluster::with);
-    cluster.withFlag("-Dreplica.balance.stable.ms=3000");
+    cluster.with("replica.balance.stable.ms", "3000");
     cluster.withFlag("-D" + NodeFaults.FLUSH_DELAY_PROPERTY + "=" + options.flushDelayMs);
     options.workloads().stream().flatMap(type -> Stream.of(type.getAnnotationsByType(Workload.Requires.class)))
         .forEach(required -> {

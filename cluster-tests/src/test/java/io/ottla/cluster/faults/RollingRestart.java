@@ -6,14 +6,15 @@ import io.ottla.cluster.history.Event;
 import io.ottla.cluster.kit.ClusterHarness;
 import io.ottla.cluster.kit.Node;
 import io.ottla.cluster.kit.Waiting;
+import io.ottla.common.metadata.MetadataLevel;
 import java.nio.file.Path;
 import java.util.Map;
 import java.util.Objects;
 
 /**
- * Restarts one node at a time with this checkout's build, brokers first, as the manual describes (F13). Clients stop
- * using a broker shortly before its restart, as they do behind a load balancer. After an upgrade from another build,
- * the feature level is raised and balancing is enabled.
+ * Restarts one node at a time, brokers first, as the manual describes (F13). Clients stop using a broker shortly before
+ * its restart, as they do behind a load balancer. A cluster of the last release is upgraded, downgraded and upgraded
+ * again, so that the release reads what this build has written. The metadata level is raised last.
  */
 final class RollingRestart {
   /** Longer than a request, so that the broker has responded to all its clients. */
@@ -26,20 +27,30 @@ final class RollingRestart {
   }
 
   void run() {
+    Path current = ClusterHarness.projectRoot();
+    Path released = run.options().upgradeFrom;
     run.awaitHealthy();
-    assertThatNodesRun(Objects.requireNonNullElse(run.options().upgradeFrom, ClusterHarness.projectRoot()));
-    run.cluster().useBuildOf(ClusterHarness.projectRoot());
+    assertThatNodesRun(Objects.requireNonNullElse(released, current));
     run.whileAvailable(() -> {
       for (int round = 0; round < run.options().rounds; round++) {
-        run.cluster().nodes().reversed().forEach(this::restart);
+        restartAll(current);
+        if (released != null) {
+          restartAll(released);
+        }
       }
-      if (run.options().upgradeFrom != null) {
-        CheckedRun.log("metadata level " + run.administrator().post("/features:upgrade", Map.of()).path("level"));
-        run.configure("replica.balance.mode", "auto");
-        run.startAfterUpgrade();
+      if (released != null) {
+        restartAll(current);
+        assertThat(run.administrator().post("/features:upgrade", Map.of()).path("level").asInt())
+            .isEqualTo(MetadataLevel.SUPPORTED.max());
+        run.awaitProgress();
       }
     });
-    assertThatNodesRun(ClusterHarness.projectRoot());
+  }
+
+  private void restartAll(Path checkout) {
+    CheckedRun.log("rolling restart with the build in " + checkout);
+    run.cluster().nodes().reversed().forEach(node -> restart(node, checkout));
+    assertThatNodesRun(checkout);
   }
 
   private void assertThatNodesRun(Path checkout) {
@@ -49,14 +60,13 @@ final class RollingRestart {
     }
   }
 
-  private void restart(Node node) {
+  private void restart(Node node, Path checkout) {
     run.routeTo(other -> !other.equals(node));
     if (node.isBroker()) {
       Waiting.pause(DRAIN_MS);
     }
     long start = System.nanoTime();
-    node.terminate();
-    node.start();
+    run.cluster().restartWithBuildOf(checkout, node);
     run.awaitHealthy();
     CheckedRun.log("restarted " + node);
     run.history().add(new Event.Fault("ROLLING", node.toString(), start, System.nanoTime()));

@@ -35,7 +35,7 @@ public final class RunOptions {
   Mode mode = Mode.FAULTS;
   @Option(names = "--seed", description = "Determines the faults and the clients' choices, but not their timing.")
   public long seed = Long.getLong("ottla.cluster.seed", 1);
-  @Option(names = "--rounds", description = "How often each fault is injected, or each node is restarted.")
+  @Option(names = "--rounds", description = "How often each fault, rolling restart or downgrade is run.")
   int rounds = 1;
   @Option(names = "--minutes", description = "Inject faults for this long, instead of for a number of rounds.")
   public double minutes;
@@ -58,7 +58,7 @@ public final class RunOptions {
   boolean combined;
   @Option(names = "--open", description = "Disable authentication and ACLs.")
   boolean open;
-  @Option(names = "--upgrade-from", description = "With ROLLING: the built checkout whose nodes are replaced.")
+  @Option(names = "--upgrade-from", description = "With ROLLING: the built checkout of the last release.")
   @Nullable
   Path upgradeFrom;
   @Option(names = "--small-disks", description = "Each node has a file system of its own, which DISK_FULL fills.")
@@ -103,9 +103,6 @@ public final class RunOptions {
     }
     if (options.flushDelayMs < 0) {
       throw new IllegalArgumentException("--flush-delay must not be negative");
-    }
-    if (options.flushDelayMs > 0 && options.upgradeFrom != null) {
-      throw new IllegalArgumentException("--flush-delay excludes --upgrade-from, because older nodes ignore the delay");
     }
     if (!options.workloads.isEmpty()) {
       options.workloads.addAll(options.kafka ? List.of("HTTP", "KAFKA") : List.of("HTTP"));

@@ -41,10 +41,8 @@ class RunOptionsTest {
   }
 
   @Test
-  void aFlushDelayThatWouldHaveNoEffectIsRejected() {
+  void aNegativeFlushDelayIsRejected() {
     assertThat(RunOptions.parse("--flush-delay 5").flushDelayMs).isEqualTo(5);
     assertThatThrownBy(() -> RunOptions.parse("--flush-delay=-1")).hasMessageContaining("negative");
-    assertThatThrownBy(() -> RunOptions.parse("--flush-delay 5 --mode ROLLING --upgrade-from old"))
-        .hasMessageContaining("older nodes");
   }
 }

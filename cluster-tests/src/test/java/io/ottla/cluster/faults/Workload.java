@@ -25,9 +25,6 @@ public interface Workload extends AutoCloseable {
     /** Whether the brokers need {@link RunOptions#sourcesDir}. */
     boolean mirror() default false;
 
-    /** Whether the workload needs the latest metadata level. It then starts only after a rolling upgrade. */
-    boolean latestLevel() default false;
-
     /** Whether the workload runs only in a soak run, or if the options name it. */
     boolean soak() default false;
   }

@@ -53,12 +53,6 @@ public final class ClusterHarness implements BeforeEachCallback, AfterEachCallba
   /** Most nodes run for only a few seconds, so the optimizing JIT compiler is disabled. */
   private static final List<String> JVM_OPTIONS = List.of("-XX:TieredStopAtLevel=1");
 
-  /**
-   * Most tests expect that replicas and leaders stay where they are. The setting is passed as a system property, which
-   * an older build ignores, whereas it rejects an unknown argument. A test of balancing overrides this flag.
-   */
-  private static final String NO_BALANCING = "-Dreplica.balance.stable.ms=86400000";
-
   private final int controllerCount;
   private final int brokerCount;
   private final boolean combined;
@@ -90,7 +84,8 @@ public final class ClusterHarness implements BeforeEachCallback, AfterEachCallba
     this.controllerCount = controllerCount;
     this.brokerCount = brokerCount;
     this.combined = combined;
-    flags.add(NO_BALANCING);
+    // Most tests expect that replicas and leaders stay where they are.
+    settings.put("replica.balance.stable.ms", "86400000");
   }
 
   public static ClusterHarness of(int controllers, int brokers) {
@@ -137,10 +132,7 @@ public final class ClusterHarness implements BeforeEachCallback, AfterEachCallba
     return this;
   }
 
-  /**
-   * Like {@link #withBucket}, but through a {@link #bucketLink}, and with frequent uploads and checkpoints. The
-   * settings are system properties, so that the cluster can start with an older build.
-   */
+  /** Like {@link #withBucket}, but through a {@link #bucketLink}, and with frequent uploads and checkpoints. */
   public ClusterHarness withBucketLink(String prefix) {
     linksBucket = true;
     return withBucket(prefix);
@@ -156,10 +148,8 @@ public final class ClusterHarness implements BeforeEachCallback, AfterEachCallba
       bucketLink = new BucketLink(ports.next(), SeaweedFs.shared().address());
       bucket.putAll(Map.of("remote.storage.s3.endpoint", bucketLink().endpoint(),
           "remote.log.manager.task.interval.ms", "1000", "remote.storage.checkpoint.interval.ms", "10000"));
-      bucket.forEach((name, value) -> flags.add("-D" + name + "=" + value));
-    } else {
-      bucket.forEach(settings::putIfAbsent);
     }
+    bucket.forEach(settings::putIfAbsent);
   }
 
   public boolean hasSetting(String setting) {
@@ -169,6 +159,13 @@ public final class ClusterHarness implements BeforeEachCallback, AfterEachCallba
   /** Makes the nodes that start from now on run the jars of the given checkout. */
   public void useBuildOf(Path checkout) {
     distribution = new Distribution(new Installation(checkout), java);
+  }
+
+  /** Stops a node with SIGTERM, and starts it with the jars of the given checkout. Does not wait until it is ready. */
+  public void restartWithBuildOf(Path checkout, Node node) {
+    node.terminate();
+    useBuildOf(checkout);
+    node.start();
   }
 
   /** Sets the credentials of {@link #api} and {@link #clientHttp}. */

@@ -22,7 +22,7 @@ import java.util.stream.Stream;
  * HTTP workers and share consumers process one ordered queue with 1,000 keys, and fail at random.
  * {@link KeyOrderChecker} is their checker.
  */
-@Workload.Requires(kafka = true, latestLevel = true)
+@Workload.Requires(kafka = true)
 final class OrderedQueueWorkload implements Workload {
   private static final String NAME = "ordered";
   private static final int KEYS = 1_000;
@@ -52,8 +52,6 @@ final class OrderedQueueWorkload implements Workload {
 
   @Override
   public void start() {
-    // After a rolling upgrade, only this wait ensures that all brokers know the user and its ACLs.
-    context.brokerUrls().forEach(url -> context.run().await(url + " knows the queue", () -> isEmpty(describe(url))));
     context.threads().startProducer("ordered-producer", this::produce);
     IntStream.range(0, 2).forEach(i -> context.threads().start("ordered-http-" + i, workers::workOverHttp));
     for (String mode : List.of("batch_optimized", "record_limit")) {

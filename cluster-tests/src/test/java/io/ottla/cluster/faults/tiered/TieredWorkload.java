@@ -20,7 +20,7 @@ import java.util.stream.Stream;
  * Has no clients of its own. It tiers the topics of the other workloads with a short local retention, so that their
  * checkers also cover uploads, remote reads and replicas that start at the remote end. Compacted topics get copies.
  */
-@Workload.Requires(bucket = true, latestLevel = true)
+@Workload.Requires(bucket = true)
 final class TieredWorkload implements Workload {
   private static final String AGE_MS = "6000";
   /** The flush interval of the other topics. Each upload costs CPU time in all nodes. */
