@@ -103,7 +103,7 @@
 
     <formatter.config>${maven.multiModuleProjectDirectory}/.mvn/eclipse-formatter.xml</formatter.config>
     <!-- The JUnit tag expressions and simulation seeds of the default build. The profiles override them. -->
-    <slow.tags>faults | containers | quorum | replication | groups | queues | schemas | recovery | mirror | security | clients | console | examples | operations</slow.tags>
+    <slow.tags>faults | containers | upgrade | quorum | replication | groups | queues | schemas | recovery | mirror | security | clients | console | examples | operations</slow.tags>
     <unit.tags>!(always | ${slow.tags})</unit.tags>
     <it.tags>smoke</it.tags>
     <ottla.sim.seeds>1</ottla.sim.seeds>

@@ -1,8 +1,8 @@
 #!/usr/bin/env bash
 # Usage: cluster-tests/rolling-upgrade.sh COMMIT [options of cluster-tests/fault-run.sh]
-# Builds an earlier commit and starts a cluster from it. While all workloads of the fault run are active, the test
-# replaces one node at a time with this checkout's build, and then raises the feature level. For a commit that lacks
-# some features, select the workloads, for example with --workloads HTTP,HTTP_GROUP.
+# Builds the commit of the last release, and starts a cluster from it. While all workloads of the fault run are active,
+# the test upgrades the cluster to this checkout's build, downgrades it, upgrades it again, and raises the metadata
+# level. LastReleaseIT then tests the upgrades and downgrades that the metadata level does not allow.
 set -euo pipefail
 cd "$(dirname "$0")/.."
 
@@ -24,3 +24,4 @@ if [ ! -f "$build/built" ]; then
   touch "$build/built"
 fi
 cluster-tests/fault-run.sh --mode ROLLING --upgrade-from "$PWD/$build" "$@"
+mvn -B -pl cluster-tests -am verify -Dit.test=LastReleaseIT "-Dottla.released=$PWD/$build"

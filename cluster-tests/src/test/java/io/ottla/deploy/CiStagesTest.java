@@ -23,7 +23,7 @@ class CiStagesTest {
   /** The tags that do not move a test to another stage. */
   private static final Set<String> LABELS = Set.of("simulation", "tomcat", "Fixture.TAG");
   private static final List<Declared> TESTS = new ArrayList<>();
-  private static final List<String> STAGE_TAGS = new ArrayList<>(List.of("faults", "containers"));
+  private static final List<String> STAGE_TAGS = new ArrayList<>(List.of("faults", "containers", "upgrade"));
 
   @BeforeAll
   static void readTests() throws IOException {

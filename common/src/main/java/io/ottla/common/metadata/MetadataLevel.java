@@ -18,12 +18,8 @@ public final class MetadataLevel {
   public static final int RELEASE_0_4 = 5;
   /** The metadata level for all settings, stored records and requests between nodes that version 0.5 adds. */
   public static final int RELEASE_0_5 = 6;
-  /**
-   * The levels that this version can replay, which include the {@link OldLevels} that it migrates. Tests set the system
-   * property to emulate the last release.
-   */
-  public static final FeatureRange SUPPORTED = new FeatureRange(OldLevels.FIRST,
-      Integer.getInteger("ottla.metadata.level.newest", RELEASE_0_5));
+  /** The levels that this version can replay, which include the {@link OldLevels} that it migrates. */
+  public static final FeatureRange SUPPORTED = new FeatureRange(OldLevels.FIRST, RELEASE_0_5);
   /** The supported feature ranges that a broker of this version reports when it registers. */
   public static final SortedMap<String, FeatureRange> FEATURES = Collections
       .unmodifiableSortedMap(new TreeMap<>(Map.of(FEATURE, SUPPORTED)));
