@@ -6,11 +6,13 @@ import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.noClasses;
 import com.tngtech.archunit.core.importer.ImportOption;
 import com.tngtech.archunit.core.importer.Location;
 import com.tngtech.archunit.junit.AnalyzeClasses;
+import com.tngtech.archunit.junit.ArchTag;
 import com.tngtech.archunit.junit.ArchTest;
 import com.tngtech.archunit.lang.ArchRule;
 
 /** The broker's rules for single classes and libraries. {@code PackageRulesTest} has the rules between packages. */
 @AnalyzeClasses(packages = "io.ottla.broker", importOptions = ArchitectureTest.MainClasses.class)
+@ArchTag("always")
 final class ArchitectureTest {
   /** The tests of the broker's other modules are on the class path, as directories or as jars. */
   static final class MainClasses implements ImportOption {

@@ -36,6 +36,7 @@ import org.apache.kafka.common.record.internal.MemoryRecords;
 import org.apache.kafka.common.record.internal.SimpleRecord;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -45,6 +46,7 @@ import org.junit.jupiter.params.provider.ValueSource;
  * {@code ottla bench} against a server that keeps nothing but the number of records in each topic, which has one
  * partition.
  */
+@Tag("always")
 class BenchCommandTest {
   private static final String PASSWORD = "changeit";
   private static final String BATCHES = "application/vnd.kafka.records.v1+octet-stream";

@@ -5,10 +5,12 @@ import static org.assertj.core.api.Assertions.assertThat;
 import java.nio.file.Path;
 import java.util.Map;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Runs {@code .ci/run} in a repository with one tagged test, where a stand-in for Maven exits with {@code $STATUS}. */
+@Tag("always")
 class CiRunTest {
   private static final String FUNCTIONS = """
       set -e

@@ -13,6 +13,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -20,6 +21,7 @@ import org.junit.jupiter.params.provider.EnumSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Checks that the image's nodes, its AOT training runs and {@code ottla up} use the same JVM flags. */
+@Tag("always")
 class ImageJvmFlagsTest {
   private static final String ARGUMENT_FILES = "@/opt/ottla/jvm/";
   private static final String JAVA = Path.of(System.getProperty("java.home"), "bin", "java").toString();

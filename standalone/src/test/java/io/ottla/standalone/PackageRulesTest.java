@@ -25,9 +25,11 @@ import java.util.function.BiPredicate;
 import java.util.regex.MatchResult;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Enforces the package tables of ARCHITECTURE.md by reading them, so that the page and the code cannot diverge. */
+@Tag("always")
 class PackageRulesTest {
   private static final String BROKER = "io.ottla.broker.";
   /** The first two cells of a row. Only the broker's tables have a third, and their second lists what may be used. */

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.ottla.cluster.restart.RestartRules.Down;
 import java.util.ArrayList;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
@@ -13,6 +14,7 @@ import org.junit.jupiter.params.provider.ValueSource;
  * back in every order. After each step the partition is online or offline exactly as the rules say, and nothing
  * acknowledged is ever missing.
  */
+@Tag("always")
 class RestartMatrixTest {
   private static final List<Integer> BROKERS = List.of(1, 2, 3);
   /** How a disk can lose something; the cells take turns. */

@@ -71,11 +71,13 @@ import java.util.function.Function;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import reactor.netty.resources.LoopResources;
 
 /** One controller over real HTTP: what administrators ask for gets through, and so do refusals, by their names. */
+@Tag("always")
 final class AdminEndpointsTest {
   private static final Duration CALL = Duration.ofSeconds(10);
   private static final String CREDENTIALS = "/cluster/v1/credentials";

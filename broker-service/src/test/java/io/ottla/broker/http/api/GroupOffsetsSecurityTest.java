@@ -14,12 +14,14 @@ import java.util.Map;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**
  * ACLs and the audit log for the offsets of a group. Group {@code ga} has start positions in {@code a-1} and
  * {@code b1}.
  */
+@Tag("always")
 class GroupOffsetsSecurityTest {
   private static final String GA = "/v3/clusters/c1/consumer-groups/ga";
 

@@ -31,10 +31,12 @@ import java.util.UUID;
 import java.util.stream.Collectors;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Requests that skip invalid lines, against a real leader. Each character of a body is one byte. */
+@Tag("always")
 class InvalidLinesApiTest {
   private static final String NDJSON = "application/x-ndjson";
   private static final String TO_DEAD = "?dead_letter_topic=dead";

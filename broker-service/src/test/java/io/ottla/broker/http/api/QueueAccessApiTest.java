@@ -33,6 +33,7 @@ import java.util.concurrent.Future;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -42,6 +43,7 @@ import org.junit.jupiter.params.provider.MethodSource;
 
 /** The ACLs of queues and subscriptions. */
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
+@Tag("always")
 class QueueAccessApiTest {
   private static final String QUEUE = "{\"topic\":\"work\",\"dead_letter_topic\":\"dead\"}";
   private static final String HOOK = "{\"topic\":\"work\",\"url\":\"http://127.0.0.1:8000/\"}";

@@ -25,10 +25,12 @@ import java.util.stream.IntStream;
 import java.util.zip.GZIPOutputStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Idempotency keys, producer sessions and conditional writes over HTTP, against a real leader. */
+@Tag("always")
 class SafeRetriesApiTest {
   private static final String TOPIC = "/topics/orders";
   private static final String PARTITION = TOPIC + "/partitions/0";

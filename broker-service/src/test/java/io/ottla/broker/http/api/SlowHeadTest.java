@@ -14,6 +14,7 @@ import org.junit.jupiter.api.Test;
 
 /** Clients that never come to the end of a request's head. */
 @Tag("tomcat")
+@Tag("always")
 class SlowHeadTest {
   private static final int CONNECTIONS = 100;
   private static final int HEAD_MS = 1_000;

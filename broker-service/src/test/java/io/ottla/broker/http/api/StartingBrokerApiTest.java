@@ -4,9 +4,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import java.net.http.HttpResponse;
 import java.util.Map;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** A broker with authentication that has not loaded its users yet. */
+@Tag("always")
 class StartingBrokerApiTest {
   @Test
   void credentialsAndSessionsGetARetriableErrorAndStartNoBackOff() throws Exception {

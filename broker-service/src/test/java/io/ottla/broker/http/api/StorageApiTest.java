@@ -34,11 +34,13 @@ import java.util.function.Function;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
 
 /** The routes of tiered storage on a broker with ACLs. Brokers 1 and 2 lead the partitions of the topic "cold". */
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
+@Tag("always")
 class StorageApiTest {
   private static final String STORAGE = "/v3/clusters/c1/storage";
   private static final UUID COLD = new UUID(58, 1);

@@ -33,6 +33,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 /** Live tails as an HTTP client sees them. Topic {@code one} has a single partition. */
 @Tag("tomcat")
 @Timeout(value = 120, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
+@Tag("always")
 class TailApiTest {
   private static final UUID ID = new UUID(1, 1);
   private static final String PARTITION = "/topics/one/partitions/0/records";

@@ -19,9 +19,11 @@ import io.ottla.common.http.NodeCredentials;
 import io.ottla.common.metadata.Endpoint;
 import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Brokers that report their applied metadata index, and brokers that are starting, slow, broken or absent. */
+@Tag("always")
 class HttpAppliedCallsTest {
   private static final long LONG_MS = 5_000;
 

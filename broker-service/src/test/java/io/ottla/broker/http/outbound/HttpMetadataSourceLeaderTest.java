@@ -27,9 +27,11 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Following the metadata at controllers that come, go, and stand still. */
+@Tag("always")
 class HttpMetadataSourceLeaderTest {
   private static final String METADATA = "/cluster/v1/metadata";
   private static final int NOBODY = 1;

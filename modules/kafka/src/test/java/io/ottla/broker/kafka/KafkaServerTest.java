@@ -37,11 +37,13 @@ import org.apache.kafka.common.requests.FetchRequest;
 import org.apache.kafka.common.requests.FetchResponse;
 import org.apache.kafka.common.requests.MetadataRequest;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
+@Tag("always")
 class KafkaServerTest {
   private final TestHandlers handlers = new TestHandlers();
   private final TestServer server = new TestServer(Map.of("kafka.api.max.versions", "Metadata:9"), handlers.apis());

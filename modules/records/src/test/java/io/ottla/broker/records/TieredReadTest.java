@@ -27,6 +27,7 @@ import java.util.concurrent.CompletableFuture;
 import org.assertj.core.api.ThrowableAssert.ThrowingCallable;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -95,6 +96,7 @@ class TieredReadTest {
   }
 
   @Test
+  @Tag("always")
   void anUnavailableBucketKeepsThePositionAndIsReported() {
     try (MemoryBucket.Fault _ = tier.bucket.fail(Reason.UNAVAILABLE, _ -> true)) {
       TopicReadResult page = readTopic(0);

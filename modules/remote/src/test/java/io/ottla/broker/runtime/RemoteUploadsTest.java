@@ -49,11 +49,13 @@ import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
 /** The threads that run a broker's uploads and deletions. The test's controller accepts every commit. */
 @Timeout(60)
+@Tag("always")
 class RemoteUploadsTest extends SteppedBrokers {
   private static final Duration LONG = Duration.ofSeconds(50);
   private static final long MINUTE_MS = 60_000;

@@ -35,12 +35,14 @@ import java.util.stream.IntStream;
 import java.util.zip.GZIPOutputStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.springframework.mock.web.MockHttpServletRequest;
 import org.springframework.mock.web.MockHttpServletResponse;
 
 /** A log shipper's chunks, with the default settings and the memory budget of the default heap. */
+@Tag("always")
 class LargeChunkTest {
   private static final int LINES = 110_000;
   private static final String CHUNK =
