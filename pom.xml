@@ -28,13 +28,13 @@
     <!-- The broker takes longest, so a parallel build starts it first. -->
     <module>modules</module>
     <module>modules/engine</module>
-    <module>modules/remote</module>
     <module>modules/schemas</module>
     <module>modules/records</module>
     <module>modules/groups</module>
     <module>modules/queues</module>
     <module>modules/kafka</module>
     <module>modules/mirror</module>
+    <module>modules/remote</module>
     <module>broker-service</module>
     <module>controller-service</module>
     <module>standalone</module>
@@ -356,6 +356,7 @@
       <properties>
         <unit.tags>!(${slow.tags})</unit.tags>
         <it.tags>smoke | always</it.tags>
+        <ottla.cluster.aot>true</ottla.cluster.aot>
         <ottla.sim.seeds>10</ottla.sim.seeds>
         <tests.need.archives>true</tests.need.archives>
       </properties>

@@ -62,4 +62,21 @@
       </plugin>
     </plugins>
   </build>
+
+  <profiles>
+    <profile>
+      <!-- This module is the last, so two JVMs run its unit tests. The tests of a suite need the CPUs for themselves. -->
+      <id>two-test-jvms</id>
+      <activation><property><name>!tag</name></property></activation>
+      <build>
+        <plugins>
+          <plugin>
+            <groupId>org.apache.maven.plugins</groupId>
+            <artifactId>maven-surefire-plugin</artifactId>
+            <configuration><forkCount>2</forkCount></configuration>
+          </plugin>
+        </plugins>
+      </build>
+    </profile>
+  </profiles>
 </project>

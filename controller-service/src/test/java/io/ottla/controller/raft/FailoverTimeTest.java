@@ -12,6 +12,7 @@ import java.util.List;
 import java.util.PriorityQueue;
 import java.util.Random;
 import java.util.UUID;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**
@@ -19,6 +20,7 @@ import org.junit.jupiter.api.Test;
  * network, disk and scheduler, so the figures are the same in every run. They justify the refinements of
  * {@link Election}: without one of them a bound here is missed, as its message says.
  */
+@Tag("always")
 final class FailoverTimeTest {
   private static final int RUNS = 300;
   private static final int NOBODY = -1;

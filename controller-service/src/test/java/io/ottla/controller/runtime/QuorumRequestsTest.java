@@ -38,6 +38,7 @@ import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import reactor.netty.resources.LoopResources;
 
@@ -45,6 +46,7 @@ import reactor.netty.resources.LoopResources;
  * What operators ask of the quorum, over HTTP, at the moments at which a wrong answer would be believed: nothing
  * happens before the test says so.
  */
+@Tag("always")
 final class QuorumRequestsTest {
   private static final Duration CALL = Duration.ofSeconds(30);
   /** The disk that replaces that of controller 3; it is listed behind it. */

@@ -33,12 +33,14 @@ import java.util.UUID;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** The request and response of {@code POST /transactions}. */
+@Tag("always")
 class AtomicWriteApiTest {
   private static final String RECORD = "{'topic':'orders','value':1}";
   private static final String ONE = "{'records':[" + RECORD + "]}";

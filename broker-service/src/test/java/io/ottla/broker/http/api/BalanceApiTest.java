@@ -17,11 +17,13 @@ import java.util.Map;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
 
 /** The route {@code balance} on a broker with ACLs. */
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
+@Tag("always")
 class BalanceApiTest {
   private static final String BALANCE = "/v3/clusters/c1/balance";
 

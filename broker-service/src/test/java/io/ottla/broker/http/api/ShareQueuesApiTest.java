@@ -19,11 +19,13 @@ import java.net.http.HttpResponse;
 import java.util.List;
 import java.util.UUID;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /** The queues that share consumers create, and how HTTP clients select them. */
+@Tag("always")
 class ShareQueuesApiTest {
   private final FakeCluster cluster = ApiServer.freshCluster();
   private final ShareQueues shares = ApiServer.anonymousQueueAdmin().shareQueues();
