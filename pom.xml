@@ -115,9 +115,12 @@
     <argLine/>
     <!-- Most test runs are too short to benefit from the optimising JIT compiler. -->
     <test.compiler.level>1</test.compiler.level>
+    <!-- The level in cluster-tests. Outside plain `mvn verify`, its simulations and clients run for minutes. -->
+    <long.test.compiler.level>1</long.test.compiler.level>
     <!-- The rounds of a password hash in the unit tests. Real nodes, also those of tests, use the default. -->
     <test.password.rounds>100</test.password.rounds>
-    <test.jvm.args>-Xmx1g -XX:+UseSerialGC -XX:TieredStopAtLevel=${test.compiler.level} --enable-native-access=ALL-UNNAMED --sun-misc-unsafe-memory-access=allow -XX:+EnableDynamicAgentLoading -Xshare:auto</test.jvm.args>
+    <!-- A test JVM spends much of its time loading classes, so it does not verify them. The nodes of a test do. -->
+    <test.jvm.args>-Xmx1g -XX:+UseSerialGC -XX:TieredStopAtLevel=${test.compiler.level} -XX:+UnlockDiagnosticVMOptions -XX:-BytecodeVerificationRemote --enable-native-access=ALL-UNNAMED --sun-misc-unsafe-memory-access=allow -XX:+EnableDynamicAgentLoading -Xshare:auto</test.jvm.args>
   </properties>
 
   <dependencyManagement>
@@ -359,6 +362,7 @@
         <ottla.cluster.aot>true</ottla.cluster.aot>
         <ottla.sim.seeds>10</ottla.sim.seeds>
         <tests.need.archives>true</tests.need.archives>
+        <long.test.compiler.level>4</long.test.compiler.level>
       </properties>
     </profile>
     <profile>
@@ -370,6 +374,7 @@
         <it.tags>${tag}</it.tags>
         <ottla.sim.seeds>10</ottla.sim.seeds>
         <tests.need.archives>true</tests.need.archives>
+        <long.test.compiler.level>4</long.test.compiler.level>
         <ottla.cluster.aot>true</ottla.cluster.aot>
       </properties>
     </profile>
@@ -380,6 +385,7 @@
       <properties>
         <unit.tags>any() | none()</unit.tags>
         <ottla.sim.seeds>300</ottla.sim.seeds>
+        <long.test.compiler.level>4</long.test.compiler.level>
       </properties>
     </profile>
     <profile>
@@ -389,6 +395,7 @@
       <properties>
         <it.tags>any() | none()</it.tags>
         <tests.need.archives>true</tests.need.archives>
+        <long.test.compiler.level>4</long.test.compiler.level>
       </properties>
       <build>
         <plugins>

@@ -10,8 +10,7 @@
   <name>Ottla :: cluster-tests</name>
   <description>Simulation kernel, cluster simulations, black-box tests on real processes, deployment manifests.</description>
   <properties>
-    <!-- Simulations run for minutes, so they benefit from the optimising JIT compiler. -->
-    <test.compiler.level>4</test.compiler.level>
+    <test.compiler.level>${long.test.compiler.level}</test.compiler.level>
     <!-- This module contains only tests, so target/classes, which is on their class path, does not exist. -->
     <java.lints>-Xlint:all,-processing,-serial,-classfile,-this-escape,-path</java.lints>
   </properties>

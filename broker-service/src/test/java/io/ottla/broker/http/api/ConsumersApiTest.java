@@ -24,6 +24,7 @@ import org.junit.jupiter.params.provider.CsvSource;
  * leader.
  */
 @Tag("tomcat")
+@Tag("always")
 class ConsumersApiTest {
   private static final String V2 = "application/vnd.kafka.v2+json";
   private static final String GROUP = "/consumers/g";
