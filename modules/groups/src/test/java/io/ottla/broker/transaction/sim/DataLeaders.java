@@ -16,6 +16,8 @@ import io.ottla.broker.partition.VerifiedAppends;
 import io.ottla.broker.records.direct.PartitionBatch;
 import io.ottla.broker.records.direct.RetryDetector;
 import io.ottla.broker.transaction.LocalMarkers;
+import io.ottla.broker.transaction.core.TransactionDescription;
+import io.ottla.broker.transaction.core.TransactionState;
 import io.ottla.broker.transaction.sim.Network.Endpoint;
 import io.ottla.common.error.ErrorCode;
 import io.ottla.common.error.OttlaException;
@@ -250,8 +252,8 @@ final class DataLeaders {
       }
       TransactionMarker arrived = new TransactionMarker(marker.producerId(), marker.producerEpoch(),
           marker.coordinatorEpoch(), serial, marker.commit());
-      var _ = new LocalMarkers(_ -> replica.partition.direct(), one -> future(coordinators.get().description(one)))
-          .write(world.has(Bug.MARKER_NOT_CONFIRMED) ? null : id, arrived, List.of(idOf(partition)), TIMEOUT_MS)
+      var _ = new LocalMarkers(_ -> replica.partition.direct(), one -> describe(one, arrived))
+          .write(id, arrived, List.of(idOf(partition)), TIMEOUT_MS)
           .whenComplete((written, bug) -> world.after(0, () -> {
             if (bug != null) {
               throw new IllegalStateException(bug);
@@ -259,6 +261,16 @@ final class DataLeaders {
             respond.accept(written.partitions().isEmpty() ? Reply.failed(ErrorCode.NOT_LEADER) : Reply.of(true));
           }));
     };
+  }
+
+  /** With the injected bug, the leader takes the marker for the coordinator's decision, and sends no request. */
+  private CompletableFuture<TransactionDescription> describe(String id, TransactionMarker marker) {
+    if (!world.has(Bug.MARKER_NOT_CONFIRMED)) {
+      return future(coordinators.get().description(id));
+    }
+    return CompletableFuture.completedFuture(new TransactionDescription(id,
+        new Producer(marker.producerId(), marker.producerEpoch()),
+        marker.commit() ? TransactionState.PREPARE_COMMIT : TransactionState.PREPARE_ABORT, 0, -1, Participants.NONE));
   }
 
   private void await(Supplier<CompletableFuture<AppendOutcome>> append, SimReplica replica,
