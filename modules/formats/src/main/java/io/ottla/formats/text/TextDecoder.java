@@ -19,6 +19,7 @@ import java.nio.charset.Charset;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.regex.Pattern;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.apache.commons.io.ByteOrderMark;
 import org.apache.commons.io.input.BOMInputStream;
@@ -34,7 +35,7 @@ public record TextDecoder(Charset charset, int markLength) {
   /** UTF-8 without a byte order mark, which needs no conversion. */
   public static final TextDecoder PLAIN = new TextDecoder(UTF_8, 0);
   private static final int HEAD_BYTES = 1024;
-  /** Zero bytes as UTF-16 has them, which are valid UTF-8 too. A stray NUL or a run of NULs does not match. */
+  /** Zero bytes as UTF-16 has them, which are valid UTF-8 too. A run of NULs does not match. */
   private static final Pattern UTF_16_ZEROS = Pattern.compile("[\\x00-\\x06][^\\x00]\\x00|\\n\\x00(?!\\x00)");
 
   /**
@@ -44,7 +45,7 @@ public record TextDecoder(Charset charset, int markLength) {
    */
   public static TextDecoder of(byte[] head, @Nullable Charset declared) throws IOException {
     TextDecoder decoder = markedOrDeclared(head, declared);
-    if (decoder.isPlain() && hasZerosOfUtf16(head))
+    if (decoder.isPlain() && hasZerosOfUtf16(head) && !isPlausibleUtf8(head))
       throw new UnreadableText(0, "looks like UTF-16 or UTF-32 without a byte order mark, or like binary data");
     return decoder;
   }
@@ -121,6 +122,15 @@ public record TextDecoder(Charset charset, int markLength) {
       return null; // Most requests start with ASCII, which starts no mark.
     return BOMInputStream.builder().setByteArray(head).setByteOrderMarks(ByteOrderMark.UTF_8, ByteOrderMark.UTF_16LE,
         ByteOrderMark.UTF_16BE, ByteOrderMark.UTF_32LE, ByteOrderMark.UTF_32BE).get().getBOM();
+  }
+
+  /** Returns whether the text starts as valid UTF-8 with few control bytes, as a log with a stray NUL does. */
+  private static boolean isPlausibleUtf8(byte[] head) {
+    int length = Math.min(head.length, HEAD_BYTES);
+    int invalid = Utf8.invalidAt(head, 0, length);
+    boolean endsInCharacter = invalid > HEAD_BYTES - 4;
+    return (invalid < 0 || endsInCharacter)
+        && 4 * IntStream.range(0, length).filter(i -> head[i] >= 0 && head[i] <= 6).count() < length;
   }
 
   private static boolean hasZerosOfUtf16(byte[] head) {

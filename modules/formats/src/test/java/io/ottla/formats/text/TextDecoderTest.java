@@ -102,7 +102,8 @@ class TextDecoderTest {
   }
 
   @ParameterizedTest
-  @ValueSource(strings = {"a\0b", "key\0value\nother\0value\n", "\0", "one\0\ntwo\0\n", "x\n\0\0\0\0\0\0\0y"})
+  @ValueSource(strings = {"a\0b", "key\0value\nother\0value\n", "\0", "one\0\ntwo\0\n", "x\n\0\0\0\0\0\0\0y",
+      "first line\n\0second line\n", "user\0x\0message text\n"})
   void nulCharactersInTextAreText(String text) throws IOException {
     assertThat(read(text.getBytes(UTF_8))).isEqualTo(text);
   }
