@@ -151,6 +151,8 @@ class VersionCheckTest {
     assertThat(run(DELETE_QUEUE).err()).contains("Starting.");
     respond(OVERVIEW, aResponse().withFault(Fault.EMPTY_RESPONSE));
     assertThat(run(DELETE_QUEUE).exitCode()).isEqualTo(ExitCode.UNREACHABLE);
+    respond(OVERVIEW, aResponse().withStatus(504));
+    assertThat(run(DELETE_QUEUE).exitCode()).isEqualTo(ExitCode.UNREACHABLE);
     assertThat(requests()).containsOnly("GET " + OVERVIEW);
   }
 }

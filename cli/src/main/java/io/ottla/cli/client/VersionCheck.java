@@ -51,6 +51,10 @@ final class VersionCheck {
       return Optional.empty();
     }
     Result result = transport.exchange(server, OVERVIEW, timeout);
+    if (result instanceof Result.Responded(Reply failed) && failed.status() >= 500 && failed.status() != 503) {
+      // Such a status would give the change an unknown outcome.
+      return Optional.of(new Result.NotSent(failed.errorMessage()));
+    }
     if (!(result instanceof Result.Responded(Reply overview)) || isUnserved(overview)) {
       return Optional.of(result instanceof Result.NoResponse(String reason) ? new Result.NotSent(reason) : result);
     }
