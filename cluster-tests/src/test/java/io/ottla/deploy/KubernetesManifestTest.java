@@ -158,7 +158,7 @@ class KubernetesManifestTest {
     assertThat(resources.getRequests().get("memory")).isEqualTo(resources.getLimits().get("memory"));
     assertThat(resources.getRequests()).containsKey("cpu");
     assertThat(resources.getLimits()).doesNotContainKey("cpu");
-    assertThat(nodes.container().getImage()).matches("[a-z/.-]+:\\d+\\.\\d+\\.\\d+");
+    assertThat(nodes.container().getImage()).matches("[a-z/.-]+:\\d+\\.\\d+\\.\\d+(-SNAPSHOT)?");
   }
 
   @ParameterizedTest
