@@ -40,11 +40,13 @@ import java.util.stream.Stream;
 import java.util.zip.GZIPOutputStream;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Nested;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Backs up and restores the queue {@code q} and the subscription {@code s} of topic {@code t}. */
+@Tag("always")
 class BackupQueuesTest {
   private static final String C = StubbedServer.CLUSTER;
   private static final String QUEUE = """

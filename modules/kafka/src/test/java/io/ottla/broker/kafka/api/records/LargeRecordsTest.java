@@ -26,6 +26,7 @@ import java.util.Random;
 import org.apache.kafka.common.protocol.Errors;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -33,6 +34,7 @@ import org.junit.jupiter.params.provider.EnumSource;
 
 /** A compressed batch may expand to the topic's max.message.bytes. */
 @Timeout(120)
+@Tag("always")
 class LargeRecordsTest {
   private static final int LIMIT = 18 << 20;
   private static final String LARGE = '"' + "x".repeat(17 << 20) + '"';
