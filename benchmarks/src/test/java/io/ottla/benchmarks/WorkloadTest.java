@@ -15,7 +15,7 @@ class WorkloadTest {
   void thePerformancePageHasOneSectionForEachWorkload() throws IOException {
     Path root = Path.of(System.getProperty("ottla.root", ".."));
 
-    assertThat(new Manual(root).page().names())
+    assertThat(new Manual(root).workloads())
         .containsExactlyInAnyOrderElementsOf(Workload.ALL.stream().map(Workload::name).toList());
     assertThat(new Page(Files.readString(root.resolve("README.md"))).names()).contains("chart");
   }

@@ -1,5 +1,7 @@
 package io.ottla.benchmarks.report;
 
+import static io.ottla.benchmarks.report.Origins.COMMAND;
+
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -20,22 +22,27 @@ public record Manual(Path root) {
   private static final String README = "README.md";
   /** The files that a run changes, relative to the checkout. */
   public static final List<String> FILES = List.of(PAGE, CHART, README, plotFile("degraded"));
-  private static final String COMMAND = "Command: ";
 
   /** Returns a table with its origin, which names the build and the machine. */
   public static String section(Table table, String command, String origin) {
     return table.markdown() + "\n" + COMMAND + "`" + command + "`, " + origin + ".\n";
   }
 
-  public Page page() throws IOException {
-    return read(PAGE);
+  /** Returns the workloads that have a section in the page. */
+  public List<String> workloads() throws IOException {
+    return Origins.workloads(page());
+  }
+
+  /** Returns the page with each table's origin in its own section. */
+  Page page() throws IOException {
+    return Origins.expand(read(PAGE));
   }
 
   /** Replaces the section of one workload, and draws the chart again. */
   public void write(String workload, String section) throws IOException {
     Page page = page().with(workload, section);
-    replace(PAGE, page.text());
-    List<Chart.Bar> bars = page.names().stream().map(page::section).flatMap(Manual::bars).toList();
+    replace(PAGE, Origins.collapse(page).text());
+    List<Chart.Bar> bars = Origins.workloads(page).stream().map(page::section).flatMap(Manual::bars).toList();
     if (!bars.isEmpty()) {
       replace(CHART, Chart.svg(bars));
       replace(README, read(README).with("chart", "![Ottla compared with Apache Kafka](" + CHART + ")").text());

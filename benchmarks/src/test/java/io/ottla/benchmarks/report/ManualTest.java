@@ -1,5 +1,6 @@
 package io.ottla.benchmarks.report;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -13,6 +14,8 @@ import org.junit.jupiter.api.io.TempDir;
 class ManualTest {
   private static final String PAGE = """
       Method.
+      <!-- begin origin -->
+      <!-- end origin -->
       <!-- begin produce -->
       | Workload | Ottla | Kafka | Ratio |
       | Earlier | 1 | 1 | 1.00 |
@@ -41,20 +44,57 @@ class ManualTest {
     return Files.readString(root.resolve("docs/reference/performance.svg"));
   }
 
+  private void run(String workload, String options, String origin) throws IOException {
+    manual.write(workload,
+        Manual.section(new Table("Rate").row("1"), "OTTLA_NO_AOT=1 benchmarks/run " + workload + options, origin));
+  }
+
+  private Page stored() throws IOException {
+    return new Page(Files.readString(root.resolve("docs/reference/performance.md")));
+  }
+
+  @Test
+  void theTablesOfOneRunShareOneOrigin() throws IOException {
+    run("produce", " --rounds 2", "first");
+    run("produce-large", " --rounds 2", "first");
+
+    assertThat(stored().text()).containsOnlyOnce("Command:").contains("Workload: `produce`.",
+        "Workload: `produce-large`.", "Command: `OTTLA_NO_AOT=1 benchmarks/run --rounds 2`, first.");
+  }
+
+  @Test
+  void aTableKeepsItsOriginUntilItsOwnWorkloadRunsAgain() throws IOException {
+    run("produce", " --rounds 2", "first");
+    run("produce-large", " --rounds 2", "first");
+
+    run("produce", "", "second");
+    assertThat(stored().section("origin")).contains("Command: `OTTLA_NO_AOT=1 benchmarks/run`, second.");
+    assertThat(stored().section("produce-large"))
+        .contains("Command: `OTTLA_NO_AOT=1 benchmarks/run produce-large --rounds 2`, first.");
+
+    run("produce-large", "", "second");
+    assertThat(stored().text()).containsOnlyOnce("Command:").doesNotContain("first");
+  }
+
   @Test
   void aWorkloadReplacesOnlyItsOwnSection() throws IOException {
     write("produce", Table.besideKafka(), "First", 3);
     write("produce", Table.besideKafka(), "Costs $1", 2);
 
-    assertThat(manual.page().text()).isEqualTo("""
+    assertThat(stored().text()).isEqualTo("""
         Method.
+        <!-- begin origin -->
+
+        Command: `benchmarks/run`, commit abc.
+
+        <!-- end origin -->
         <!-- begin produce -->
 
         | Workload | Ottla | Kafka | Ratio |
         |---|---|---|---|
         | Costs $1 | 2.00 | 1.00 | 2.00 |
 
-        Command: `benchmarks/run produce`, commit abc.
+        Workload: `produce`.
 
         <!-- end produce -->
         More text.
@@ -76,21 +116,30 @@ class ManualTest {
 
   @Test
   void aPartialRunReplacesOnlyItsOwnRowsAndAddsItsCommand() throws IOException {
-    manual.write("produce", Manual.section(new Table("Delay", "Rate").row("0", "a").row("3", "b"), "all", "first"));
+    manual.write("produce",
+        Manual.section(new Table("Delay", "Rate").row("0", "a").row("3", "b"), "benchmarks/run produce", "first"));
     for (String run : List.of("second", "third")) {
-      String partial = Manual.section(new Table("Delay", "Rate").row("0", run), "some", run);
+      String partial = Manual.section(new Table("Delay", "Rate").row("0", run), "benchmarks/run produce -x", run);
       manual.write("produce", manual.merged("produce", partial));
     }
 
-    assertThat(manual.page().section("produce").strip()).isEqualTo("""
+    assertThat(stored().section("produce").strip()).isEqualTo("""
         | Delay | Rate |
         |---|---|
         | 0 | third |
         | 3 | b |
 
-        Command: `all`, first.
+        Command: `benchmarks/run produce`, first.
 
-        Command: `some`, third.""");
+        Command: `benchmarks/run produce -x`, third.""");
+  }
+
+  @Test
+  void thePerformancePageHasTheFormThatARunWrites() throws IOException {
+    Path checkout = Path.of(System.getProperty("ottla.root", ".."));
+
+    assertThat(checkout.resolve("docs/reference/performance.md")).content(UTF_8)
+        .isEqualTo(Origins.collapse(new Manual(checkout).page()).text());
   }
 
   @Test
