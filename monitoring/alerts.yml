@@ -348,7 +348,7 @@ groups:
         labels: {severity: warn}
         annotations:
           summary: A subscription posts no records, or a queue copies no dead letters, because its owner is not authorized. Or a quorum recovery holds a queue.
-          remedy: Read `blocked_reason` in the description. Restore the permissions, or give the queue [another owner](../reference/security.md#owners). Delete or seek a [held queue](recovery.md#held-queues).
+          remedy: Read `blocked_reason` in the description. Restore the permissions, or give the queue [another owner](../reference/security.md#owners). Delete or seek a [held queue](quorum-recovery.md#held-queues).
       - alert: SubscriptionDisabled
         expr: max by (cluster, queue) (ottla_queue_disabled) > 0
         labels: {severity: warn}
