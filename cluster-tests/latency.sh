@@ -2,7 +2,7 @@
 # Measures latencies under faults, and compares them with their targets. It runs the tests that inject these faults,
 # and fails if a test fails or a target is missed. Run it on an idle machine.
 #   cluster-tests/latency.sh [TEST...]   the default is every test in the table below
-# The targets are described in CONTRIBUTING.md, under "Latency targets".
+# The targets are described in cluster-tests/README.md, under "Latency targets".
 set -euo pipefail
 . "$(dirname "${BASH_SOURCE[0]}")/common.sh"
 
