@@ -53,7 +53,8 @@ public record TextDecoder(Charset charset, int markLength) {
   /** Like {@link #of}, but Jackson detects UTF-16 and UTF-32, which is reliable because JSON starts with ASCII. */
   public static TextDecoder ofJson(byte[] head, @Nullable Charset declared) throws IOException {
     TextDecoder decoder = markedOrDeclared(head, declared);
-    if (!decoder.isPlain() || !hasZerosOfUtf16(head))
+    int firstCharacter = Math.min(head.length, 4);
+    if (!decoder.isPlain() || ByteScan.zero(head, 0, firstCharacter) == firstCharacter)
       return decoder;
     try (IOContext context = new IOContext(StreamReadConstraints.defaults(), StreamWriteConstraints.defaults(),
         ErrorReportConfiguration.defaults(), new BufferRecycler(), ContentReference.unknown(), false)) {

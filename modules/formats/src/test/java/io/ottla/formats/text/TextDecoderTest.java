@@ -98,6 +98,7 @@ class TextDecoderTest {
   void jsonNeedsNoMark() throws IOException {
     for (Charset charset : UNICODE) {
       assertThat(TextDecoder.ofJson("{\"数据\":1}".getBytes(charset), UTF_8)).isEqualTo(new TextDecoder(charset, 0));
+      assertThat(TextDecoder.ofJson("\"数据\"".getBytes(charset), UTF_8)).isEqualTo(new TextDecoder(charset, 0));
     }
   }
 
