@@ -11,8 +11,7 @@ import org.jspecify.annotations.Nullable;
  * @param caughtUp whether the broker has applied the metadata log up to its own registration
  * @param term the controller's Raft term
  * @param commitIndex the commit index of the metadata log
- * @param demotionIndex an index after which no committed entry has removed a leadership from the broker; 0 from
- *     controllers before version 0.4
+ * @param demotionIndex an index after which no committed entry has removed a leadership from the broker
  * @param clocks the median of the brokers' wall clocks when the heartbeat arrived, or null if it is not known
  * @param reportLogs whether the controller needs a {@link ReportLogsRequest} from the broker
  * @param addressProblem why the controller cannot reach the broker at its advertised internal address, or null

@@ -12,10 +12,9 @@ import java.util.UUID;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The messages of {@link ReplicaCalls#GUARDED_APPEND} and their codec. Every broker that knows this request type reads
- * binary headers, so there is no JSON form. If the leader appended the batch or failed, it responds with a
- * {@link ForwardedMessages.ForwardAppendResponse}, and otherwise with a {@link Response}. A
- * {@link WithWindow} can wrap either of them.
+ * The messages of {@link ReplicaCalls#GUARDED_APPEND} and their codec. They have no JSON form. If the leader appended
+ * the batch or failed, it responds with a {@link ForwardedMessages.ForwardAppendResponse}, and otherwise with a
+ * {@link Response}. A {@link WithWindow} can wrap either of them.
  */
 public final class GuardedMessages {
 

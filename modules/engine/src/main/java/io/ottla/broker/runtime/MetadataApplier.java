@@ -331,9 +331,9 @@ public final class MetadataApplier implements MetadataListener {
     return problems.all(hostedTopics(), image);
   }
 
-  /** Returns the topics whose settings the delta changes, or all if it changes the defaults or the level. */
+  /** Returns the topics whose settings the delta changes, or all if it changes the defaults. */
   private static List<TopicImage> configuredTopics(MetadataDelta delta) {
-    if (delta.changedConfigs().contains(ConfigResource.CLUSTER) || delta.before().level() != delta.image().level()) {
+    if (delta.changedConfigs().contains(ConfigResource.CLUSTER)) {
       return delta.image().topics();
     }
     return delta.changedConfigs().stream().filter(resource -> resource.type() == ConfigResource.Type.TOPIC)

@@ -47,7 +47,7 @@ import org.slf4j.LoggerFactory;
  */
 final class AtomicRequest {
   private static final Logger LOG = LoggerFactory.getLogger(AtomicRequest.class);
-  /** How often the transaction starts again after a partition has rejected its producer id. */
+  /** How often the transaction starts again because a partition has seen an abort of its producer's epoch. */
   private static final int MAX_NEW_IDS = 3;
   private static final int UNKNOWN = -1;
   private static final int MAX_TIMEOUT_MS = 15 * 60 * 1_000;

@@ -466,8 +466,8 @@ class AtomicWriteTest {
   }
 
   @Test
-  void aProducerIdThatALeaderHasEvictedIsReplaced() {
-    peer.refusals.add(new AppendOutcome.Failed(ErrorCode.INVALID_PRODUCER_EPOCH, "evicted"));
+  void aProducerThatALeaderRejectsBeforeTheDeadlineIsReplaced() {
+    peer.refusals.add(new AppendOutcome.Failed(ErrorCode.INVALID_PRODUCER_EPOCH, "aborted"));
     assertThat(write("k", transfer()).replayed()).isFalse();
     assertThat(transactions.outcomes()).containsExactly(false, true);
     assertThat(transactions.decisions).extracting(decision -> decision.marker().producerId()).doesNotHaveDuplicates();

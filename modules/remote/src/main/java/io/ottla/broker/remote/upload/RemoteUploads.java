@@ -26,6 +26,7 @@ import io.ottla.common.metadata.settings.RemoteConfigs;
 import io.ottla.common.process.NodeThreads;
 import io.ottla.common.random.RandomSource;
 import io.ottla.common.wire.admin.CommitRemoteLogsRequest.Commit;
+import io.ottla.formats.Backoff;
 import java.time.Duration;
 import java.util.Collection;
 import java.util.HashMap;
@@ -53,7 +54,7 @@ public final class RemoteUploads implements RemoteTask, AutoCloseable {
   private static final long HEAP_BYTES_PER_WORKER = 256L << 20;
   private static final int MAX_GARBAGE_KEYS = 20_000;
   private static final long ADOPTION_POLL_MS = 1_000;
-  private static final long MAX_ADOPTION_BACKOFF_MS = 30_000;
+  private static final Backoff ADOPTION_BACKOFF = new Backoff(ADOPTION_POLL_MS, 30_000);
   private static final long SYNC_POLL_MS = 20;
   private static final long SYNC_RETRY_MS = 500;
   private static final String WRITES_REJECTED = "The leader rejects writes until its log is verified, unless you set "
@@ -375,8 +376,7 @@ public final class RemoteUploads implements RemoteTask, AutoCloseable {
 
     /** Exponential back-off with jitter, because all partitions of a recovered cluster start to wait together. */
     private void backOff(boolean adoptionFailed) {
-      adoptionBackoffMs =
-          adoptionFailed ? Math.clamp(2 * adoptionBackoffMs, ADOPTION_POLL_MS, MAX_ADOPTION_BACKOFF_MS) : 0;
+      adoptionBackoffMs = adoptionFailed ? ADOPTION_BACKOFF.nextMs(adoptionBackoffMs) : 0;
       adoptionDueMs = adoptionFailed
           ? cluster.monotonicMs() + adoptionBackoffMs - Math.floorMod(cluster.random(), adoptionBackoffMs / 2)
           : Long.MIN_VALUE;

@@ -25,7 +25,7 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A streaming parser for the body of a produce request. Keys and values are decoded in place and stay in the body; no
+ * A streaming parser for the body of a produce request. Decoded keys and values overwrite their text in the body; no
  * JSON tree is built. The whole body is validated first, so a rejected request has written nothing.
  */
 public final class ProduceParser {
