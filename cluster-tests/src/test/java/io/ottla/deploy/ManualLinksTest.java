@@ -32,6 +32,10 @@ class ManualLinksTest {
   private static final Set<String> NOT_SOURCES = Set.of(".git", ".ottla", "target", "node_modules");
   private static final Pattern EXTERNAL = Pattern.compile("^[a-z]+:");
   private static final Pattern PAGE_NAME = Pattern.compile("\\bdocs/[\\w/-]+\\.md(#[\\w-]+)?");
+  private static final String INTERNALS = "docs/internals";
+  /** The index, and the pages and directories for contributors. Every other page is for users. */
+  private static final List<String> MAY_LINK_TO_INTERNALS =
+      List.of(INTERNALS, "docs/README.md", "ARCHITECTURE.md", "CONTRIBUTING.md", "benchmarks", "cluster-tests");
 
   @Test
   void everyLinkLeadsToAFileAndAHeadingThatExist() throws IOException {
@@ -64,6 +68,37 @@ class ManualLinksTest {
     Files.writeString(root.resolve("script"), "# See " + missing + ".");
 
     assertThat(brokenLinks(root)).containsExactlyInAnyOrder("a.md: #usage-2", "a.md: b.md", "script: " + missing);
+  }
+
+  @Test
+  void noPageForUsersLinksToTheInternals() throws IOException {
+    assertThat(linksToInternals(Script.ROOT)).as("The internals promise nothing. State the fact on the user's page")
+        .isEmpty();
+  }
+
+  @Test
+  void aLinkToTheInternalsIsReportedOnlyInAPageForUsers(@TempDir Path root) throws IOException {
+    Path guides = Files.createDirectories(root.resolve("docs/guides"));
+    Files.writeString(guides.resolve("a.md"), "[page](../internals/b.md#c) [ok](internals.md) [ok](#internals)");
+    Files.writeString(root.resolve("README.md"), "[directory][1]\n\n[1]: docs/internals#top");
+    Files.writeString(root.resolve("docs/README.md"), "[ok](internals/b.md)");
+    Files.writeString(Files.createDirectories(root.resolve(INTERNALS)).resolve("b.md"), "[ok](c.md)");
+
+    assertThat(linksToInternals(root)).containsExactlyInAnyOrder(
+        root.relativize(guides.resolve("a.md")) + ": ../internals/b.md#c", "README.md: docs/internals#top");
+  }
+
+  private static List<String> linksToInternals(Path root) throws IOException {
+    List<String> found = new ArrayList<>();
+    for (Path file : files(root)) {
+      Path name = root.relativize(file);
+      if (isPage(file) && MAY_LINK_TO_INTERNALS.stream().noneMatch(name::startsWith)) {
+        Page.read(file).links.stream()
+            .filter(link -> name.resolveSibling(link.split("#", 2)[0]).normalize().startsWith(INTERNALS))
+            .forEach(link -> found.add(name + ": " + link));
+      }
+    }
+    return found;
   }
 
   private static List<String> brokenLinks(Path root) throws IOException {
