@@ -273,6 +273,8 @@ class SecurityCommandsTest {
     SERVER.stubFor(post(C + "/features:upgrade")
         .withRequestBody(equalToJson("{\"validate_only\":true,\"level\":null}")).willReturn(okJson(feature)));
     assertThat(run("features")).contains("no answer");
+    assertThat(run("features", "upgrade", "--dry-run")).isEqualTo("metadata.level is 6\n");
+    SERVER.stubFor(get(C + "/features").willReturn(okJson("{\"data\":[{\"level\":5}]}")));
     assertThat(run("features", "upgrade", "--dry-run")).isEqualTo("metadata.level could be raised to 6\n");
   }
 }

@@ -48,8 +48,15 @@ public final class FeaturesCommand extends ClientCommand {
           description = "Default: the latest level that the server supports.") @Nullable Integer level,
       @Option(names = "--dry-run", description = "Only check whether all nodes support the level.") boolean dryRun) {
     ObjectNode body = Json.object().put("validate_only", dryRun).put("level", level);
-    JsonNode feature = servers.clientForUpgrade(context()).change("POST", "/features:upgrade", body).json();
-    console().print(feature.path("name").asText() + (dryRun ? " could be raised to " : " is ")
+    var client = servers.clientForUpgrade(context());
+    JsonNode before = client.list("/features").path(0).path("level");
+    JsonNode feature = client.change("POST", "/features:upgrade", body).json();
+    boolean unchanged = feature.path("level").equals(before);
+    console().print(feature.path("name").asText() + (dryRun && !unchanged ? " could be raised to " : " is ")
         + feature.path("level").asText());
+    if (unchanged) {
+      console()
+          .printErr("The cluster already has this level. `ottla features` shows the levels that each node supports.");
+    }
   }
 }

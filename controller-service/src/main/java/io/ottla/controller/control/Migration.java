@@ -71,7 +71,8 @@ public final class Migration {
     }
     for (BrokerRegistration broker : image.brokers().values()) {
       if (!broker.fenced() && !FeatureControl.levels(broker.features()).includes(REQUIRED_SUPPORT)) {
-        return Optional.of("Broker " + broker.brokerId() + " is unfenced and registered with an older version.");
+        return Optional.of("Broker " + broker.brokerId() + " is unfenced and registered with an older version. If it "
+            + "has stopped, no action is needed: the migration continues when the broker's session expires.");
       }
     }
     return Optional.empty();

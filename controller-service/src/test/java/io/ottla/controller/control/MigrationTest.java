@@ -151,7 +151,8 @@ class MigrationTest {
     cluster.kill(1);
     cluster.kill(2);
     cluster.register(cluster.registration(1));
-    assertThat(migrate(NEW_VOTERS).result()).asString().contains("Broker 3 is unfenced", "ottla features upgrade");
+    assertThat(migrate(NEW_VOTERS).result()).asString().contains("Broker 3 is unfenced", "no action is needed",
+        "ottla features upgrade");
 
     cluster.kill(3);
     assertThat(migrate(NEW_VOTERS).value()).contains(true);

@@ -196,6 +196,14 @@ class AdministrationApiTest {
   }
 
   @Test
+  void theErrorForARemovedSettingSaysSo() throws Exception {
+    var response = ApiServer.send("PUT", CLUSTER + "/broker-configs/share.retention.hold.enable", "application/json",
+        "{\"value\":\"true\"}");
+    assertThat(response.statusCode()).isEqualTo(404);
+    assertThat(response.body()).contains("was removed in release 0.5.0");
+  }
+
+  @Test
   void theErrorForKafkasSelectorClassNamesTheReplicaSelector() throws Exception {
     for (String configs : List.of("/broker-configs", "/brokers/2/configs")) {
       var response =

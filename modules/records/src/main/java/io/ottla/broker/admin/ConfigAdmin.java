@@ -112,6 +112,9 @@ public final class ConfigAdmin {
   }
 
   private static OttlaException unknown(String name) {
+    if (ClusterConfigs.REMOVED.contains(name)) {
+      return ErrorCode.NOT_FOUND.exception("Config " + name + " was removed in release 0.5.0, and has no effect.");
+    }
     return ErrorCode.NOT_FOUND.exception("Config " + name + " cannot be found."
         + (name.equals("replica.selector.class") ? " Set the cluster setting replica.selector to rack or leader."
             : ""));
