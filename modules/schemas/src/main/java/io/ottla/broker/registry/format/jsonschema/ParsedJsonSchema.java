@@ -17,7 +17,7 @@ final class ParsedJsonSchema implements ParsedSchema {
   /** For each character of the printed model. */
   private static final int MODEL_BYTES = 16;
   private static final int VALIDATOR_BYTES = 80;
-  /** The compiler rejects a schema whose validator would be larger. */
+  /** Caps the estimate for the validator. The compiler's own limit is 8 MiB, which excludes the document. */
   private static final long MAX_VALIDATOR_BYTES = 16 * 1024 * 1024;
 
   private final String canonicalText;
