@@ -66,8 +66,8 @@ class BackupRegistryTest {
     source.modes.putAll(Map.of("", "READONLY", "money", "READONLY"));
     SERVER.answerEmptyLists();
     serve(source);
-    SERVER.answer(C + "/broker-configs", "{\"data\":[]}");
-    SERVER.answer(C + "/consumer-groups", "{\"data\":[]}");
+    Stream.of("/broker-configs", "/consumer-groups", "/users", "/acls", "/quotas")
+        .forEach(list -> SERVER.answer(C + list, "{\"data\":[]}"));
     SERVER.answer(C + "/topics", "{\"data\":[{\"topic_name\":\"t\",\"partitions_count\":1,\"replication_factor\":1}]}");
     SERVER.answer(C + "/topics/t/configs",
         "{\"data\":[{\"name\":\"value.schema.validation\",\"value\":\"full\",\"source\":\"DYNAMIC_TOPIC_CONFIG\"}]}");
@@ -223,7 +223,7 @@ class BackupRegistryTest {
   void aHiddenSubjectThatNoRecordNeedsIsOnlyReported() {
     source.hidden.add("unrelated");
     Outcome backup = run("backup");
-    assertThat(backup.exitCode()).isEqualTo(ExitCode.OK);
+    assertThat(backup.exitCode()).as(backup.err()).isEqualTo(ExitCode.OK);
     assertThat(backup.err()).contains("the backup omits 1 schemas");
   }
 
@@ -242,10 +242,10 @@ class BackupRegistryTest {
   }
 
   @Test
-  void aBrokerWithoutARegistryHasACompleteBackup() {
+  void aBackupIsIncompleteIfTheRegistryCannotBeExported() {
     source.isOttla = false;
     Outcome backup = run("backup");
-    assertThat(backup.exitCode()).isEqualTo(ExitCode.OK);
-    assertThat(backup.out() + backup.err()).doesNotContain("schema");
+    assertThat(backup.exitCode()).isEqualTo(ExitCode.PARTLY_DONE);
+    assertThat(backup.err()).contains("the backup does not include the schema registry");
   }
 }
