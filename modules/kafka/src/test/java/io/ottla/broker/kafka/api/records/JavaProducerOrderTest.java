@@ -96,7 +96,8 @@ class JavaProducerOrderTest {
     try {
       List<Future<?>> sent = new ArrayList<>();
       values.forEach(value -> sent.add(producer.send(new ProducerRecord<>("t", 0, TestBroker.NOW, null, value))));
-      requests.acquire(inFlight);
+      // A second metadata request of the starting client can take one of the places, and then fewer batches arrive.
+      var _ = requests.tryAcquire(inFlight, 5, TimeUnit.SECONDS);
       broker.timer = (task, _) -> task.run();
       held.get().run();
       responses.acquire(3 * inFlight);
