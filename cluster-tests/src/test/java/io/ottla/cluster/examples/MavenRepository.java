@@ -45,8 +45,9 @@ final class MavenRepository implements AutoCloseable {
 
   private void install(String artifact, String extension, String file) throws IOException {
     Path directory = Files.createDirectories(root.resolve("io/ottla", artifact, Release.VERSION));
-    Files.createSymbolicLink(directory.resolve(artifact + "-" + Release.VERSION + "." + extension),
-        ClusterHarness.projectRoot().resolve(file).toRealPath());
+    // Maven rejects a link to a file whose path does not match the coordinates.
+    Files.copy(ClusterHarness.projectRoot().resolve(file),
+        directory.resolve(artifact + "-" + Release.VERSION + "." + extension));
   }
 
   /** Makes a Maven command use this repository. */
