@@ -65,6 +65,7 @@ final class TopicConfigControl {
         given.add(change.name());
       }
     }
+    KeyFormatControl.prepareChange(image, found, wanted, byMirror);
     if (image.isInternal(found)) {
       requireFixedUnchanged(image, found, stored, wanted);
       if (image.settings(wanted).readOnly()) {

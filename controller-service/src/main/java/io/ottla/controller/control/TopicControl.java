@@ -151,6 +151,9 @@ final class TopicControl {
     List<List<Integer>> assignments = assignments(image, request);
     int replicationFactor = assignments.getFirst().size();
     SortedMap<String, String> configs = checkedConfigs(image, request, replicationFactor);
+    if (ofUser) {
+      KeyFormatControl.prepareCreation(image, configs);
+    }
     RemoteTopic.Kind kind = ofUser
         ? RemoteSettingsControl.prepareCreation(image, request.name(), assignments.size(), configs,
             restore == null ? null : restore.kind())

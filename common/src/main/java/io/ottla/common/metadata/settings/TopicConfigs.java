@@ -35,6 +35,7 @@ public final class TopicConfigs {
   public static final String IDEMPOTENCY_MAX_KEYS = "idempotency.max.keys";
   public static final String IDEMPOTENCY_WINDOW_MS = "idempotency.window.ms";
   public static final String INDEX_INTERVAL_BYTES = "index.interval.bytes";
+  public static final String KEY_FORMAT = "key.format";
   public static final String SEGMENT_JITTER_MS = "segment.jitter.ms";
   public static final String MAX_COMPACTION_LAG_MS = "max.compaction.lag.ms";
   public static final String PREALLOCATE = "preallocate";
@@ -93,7 +94,7 @@ public final class TopicConfigs {
 
   /** Returns whether the setting can also be set for the whole cluster. */
   public static boolean hasClusterDefault(ConfigKey key) {
-    return !TopicTyping.isSetting(key.name()) && !key.name().equals(READ_ONLY);
+    return !TopicTyping.isSetting(key.name()) && !key.name().equals(READ_ONLY) && !key.name().equals(KEY_FORMAT);
   }
 
   /** Returns the validation error for a setting's name and value, or empty if both are valid. */
@@ -202,6 +203,10 @@ public final class TopicConfigs {
             "How long after a request with an `Idempotency-Key` a retry is recognized."),
         ConfigKey.number(INDEX_INTERVAL_BYTES, "log.index.interval.bytes", 4096, 0, MAX_INT, BYTES,
             "The number of log bytes between two entries of the offset index."),
+        ConfigKey.choice(KEY_FORMAT, KEY_FORMAT, KeyFormat.JSON.value(),
+            "How a key that is a JSON string is stored: `text` without quotes, `json` with them. From metadata level 6, "
+                + "a new topic gets `text` unless it is created with `json`. The value cannot be changed.",
+            KeyFormat.TEXT.value(), KeyFormat.JSON.value()),
         ConfigKey.number(MAX_COMPACTION_LAG_MS, "log.cleaner.max.compaction.lag.ms", MAX, 1, MAX, MILLIS,
             "The maximum time that a record remains uncompacted. When a record reaches this age, the log is compacted "
                 + "regardless of its dirty ratio."),

@@ -68,6 +68,10 @@ public final class TopicSettings {
     return (int) number(TopicConfigs.INDEX_INTERVAL_BYTES);
   }
 
+  public KeyFormat keyFormat() {
+    return values.apply(TopicConfigs.KEY_FORMAT).equals(KeyFormat.TEXT.value()) ? KeyFormat.TEXT : KeyFormat.JSON;
+  }
+
   public long maxCompactionLagMs() {
     return number(TopicConfigs.MAX_COMPACTION_LAG_MS);
   }

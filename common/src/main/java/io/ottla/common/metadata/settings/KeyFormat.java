@@ -1,0 +1,19 @@
+package io.ottla.common.metadata.settings;
+
+import java.util.Locale;
+
+/**
+ * The values of {@link TopicConfigs#KEY_FORMAT}, which determines the bytes of a key that a client sends as a JSON
+ * string. Because these bytes select the partition, a topic keeps the format with which it was created.
+ */
+public enum KeyFormat {
+  /** The string's UTF-8 bytes, as Kafka's {@code StringSerializer} stores them. */
+  TEXT,
+  /** The string's JSON text, with quotes. */
+  JSON;
+
+  /** Returns the value of the setting. */
+  public String value() {
+    return name().toLowerCase(Locale.ROOT);
+  }
+}
