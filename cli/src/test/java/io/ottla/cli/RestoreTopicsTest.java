@@ -88,6 +88,17 @@ class RestoreTopicsTest {
   }
 
   @Test
+  void aTopicWithoutAKeyFormatKeepsItsJsonKeys() {
+    for (int level : new int[] {5, 6}) {
+      SERVER.resetRequests();
+      SERVER.answer(C + "/features", "{\"data\":[{\"level\":" + level + "}]}");
+      assertThat(restore().exitCode()).isEqualTo(ExitCode.OK);
+      assertThat(SERVER.findAll(postRequestedFor(urlPathEqualTo(C + "/topics"))).getLast().getBodyAsString()
+          .contains("{\"name\":\"key.format\",\"value\":\"json\"}")).as("level %d", level).isEqualTo(level == 6);
+    }
+  }
+
+  @Test
   void aLostResponseIsRetriedWithTheSameKey() {
     SERVER.stubFor(post(urlPathEqualTo("/topics/t")).withRequestBody(containing("Mg=="))
         .withRequestBody(notContaining("MQ==")).inScenario("lost").whenScenarioStateIs(Scenario.STARTED)

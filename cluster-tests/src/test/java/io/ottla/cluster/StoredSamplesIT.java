@@ -93,6 +93,8 @@ class StoredSamplesIT {
       }
     }
     assertIncludes(cluster(again), expected, "");
+    assertThat(cluster(again).path("topics").findValuesAsText("key.format"))
+        .hasSize(expected.path("topics").size()).containsOnly("json");
     for (String topic : List.of("orders", "prices", "dead", "empty")) {
       assertThat(records(again, topic)).as(topic).containsExactlyInAnyOrderElementsOf(records(stored, topic));
     }

@@ -4,6 +4,7 @@ import com.fasterxml.jackson.databind.JsonNode;
 import io.ottla.cli.client.ClusterClient;
 import io.ottla.cli.client.Maintenance;
 import io.ottla.cli.client.Maintenance.Changes;
+import io.ottla.cli.client.Reply;
 import io.ottla.cli.client.Topics;
 import io.ottla.cli.client.Topics.NewTopic;
 import io.ottla.cli.client.Topics.Offsets;
@@ -32,6 +33,9 @@ final class TopicRestore {
   private static final int IN_FLIGHT = 8;
   private static final int BATCH_RECORDS = 500;
   private static final int BATCH_BYTES = 512 << 10;
+  /** A topic that was backed up without this setting has JSON keys. */
+  private static final String KEY_FORMAT = "key.format";
+  private static final int KEY_FORMAT_LEVEL = 6;
   private static final Duration RETRY_FOR = Duration.ofMinutes(1);
   private static final String START_AGAIN = "fix the cause, delete the restored topics and run the restore again";
 
@@ -43,6 +47,7 @@ final class TopicRestore {
   private final Topics topics;
   private final Maintenance maintenance;
   private @Nullable Boolean hasBucket;
+  private @Nullable Boolean storesKeyFormat;
 
   /** Chooses the settings that a topic has until its restore is complete. */
   @FunctionalInterface
@@ -135,8 +140,20 @@ final class TopicRestore {
     String name = Restore.name(topic);
     Map<String, String> own = BucketSettings.adapt(Restore.configs(topic.path("configs")), sourceDefaults,
         this::hasBucket, text -> notices.accept("topic " + name + ": " + text));
+    if (storesKeyFormat()) {
+      own.putIfAbsent(KEY_FORMAT, "json");
+    }
     return new RestoredSettings(name, own, temporary.of(topic, sourceDefaults), factor(topic), console::printErr,
         notices);
+  }
+
+  /** Returns whether a new topic would get text keys. A user who may not read the level must assume so. */
+  private boolean storesKeyFormat() {
+    if (storesKeyFormat == null) {
+      Reply features = client.read(client.cluster() + "/features", ClusterClient.JSON);
+      storesKeyFormat = !features.ok() || features.json().at("/data/0/level").asInt() >= KEY_FORMAT_LEVEL;
+    }
+    return storesKeyFormat;
   }
 
   private boolean hasBucket() {

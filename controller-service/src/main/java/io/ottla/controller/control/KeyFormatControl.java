@@ -16,10 +16,14 @@ final class KeyFormatControl {
   private KeyFormatControl() {
   }
 
-  /** Completes a new topic's settings. Below level 6, every topic has JSON keys, and stores no value. */
-  static void prepareCreation(MetadataImage image, Map<String, String> configs) {
+  /**
+   * Completes a new topic's settings. Below level 6, every topic has JSON keys, and stores no value.
+   *
+   * @param restored whether the settings are those of a stored topic, which has JSON keys if it has no value
+   */
+  static void prepareCreation(MetadataImage image, Map<String, String> configs, boolean restored) {
     if (image.level() >= MetadataLevel.RELEASE_0_5) {
-      configs.putIfAbsent(NAME, KeyFormat.TEXT.value());
+      configs.putIfAbsent(NAME, (restored ? KeyFormat.JSON : KeyFormat.ofNewTopic(image.level())).value());
     } else if (KeyFormat.TEXT.value().equals(configs.remove(NAME))) {
       throw ErrorCode.UNSUPPORTED_LEVEL.exception(NAME + "=text requires " + MetadataLevel.FEATURE + " "
           + MetadataLevel.RELEASE_0_5 + ", but the cluster has " + image.level()

@@ -152,7 +152,7 @@ final class TopicControl {
     int replicationFactor = assignments.getFirst().size();
     SortedMap<String, String> configs = checkedConfigs(image, request, replicationFactor);
     if (ofUser) {
-      KeyFormatControl.prepareCreation(image, configs);
+      KeyFormatControl.prepareCreation(image, configs, restore != null);
     }
     RemoteTopic.Kind kind = ofUser
         ? RemoteSettingsControl.prepareCreation(image, request.name(), assignments.size(), configs,

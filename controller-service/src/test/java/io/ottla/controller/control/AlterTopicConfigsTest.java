@@ -37,7 +37,8 @@ class AlterTopicConfigsTest {
     assertThat(decision.value().orElseThrow().metadataIndex()).isEqualTo(size + 1);
     assertThat(stored())
         .containsExactlyInAnyOrderEntriesOf(
-            Map.of("segment.bytes", "2048", "compression.type", "zstd", "replica.balance.enable", "false"));
+            Map.of("segment.bytes", "2048", "compression.type", "zstd", "replica.balance.enable", "false",
+                "key.format", "text"));
   }
 
   @Test
@@ -56,7 +57,7 @@ class AlterTopicConfigsTest {
     refuses(ErrorCode.INVALID_CONFIG, Map.of("no.such.setting", Optional.of("1")));
     refuses(ErrorCode.INVALID_CONFIG, Map.of("no.such.setting", Optional.empty()));
     refuses(ErrorCode.INVALID_CONFIG, Map.of("min.insync.replicas", Optional.of("4")));
-    assertThat(stored()).as("set by the manual assignment").containsOnlyKeys("replica.balance.enable");
+    assertThat(stored()).as("set by the manual assignment").containsOnlyKeys("replica.balance.enable", "key.format");
   }
 
   @Test

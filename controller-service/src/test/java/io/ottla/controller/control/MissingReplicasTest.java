@@ -65,7 +65,7 @@ class MissingReplicasTest {
       assertThat(partitions(topic)).allSatisfy(state -> assertThat(state.isr()).containsExactlyInAnyOrder(1, 2, 3));
     }
     assertThat(partitions("chosen").getFirst().replicas()).containsExactly(1);
-    assertThat(cluster.image().configs(ConfigResource.topic("default"))).isEmpty();
+    assertThat(cluster.image().configs(ConfigResource.topic("default"))).containsOnlyKeys("key.format");
   }
 
   @Test

@@ -48,7 +48,7 @@ class TopicControlTest {
           .isEqualTo(partition.replicas().stream().map(TestCluster::directory).toList());
     });
     assertThat(cluster.image().configs(ConfigResource.topic("orders")))
-        .containsExactly(Map.entry("retention.ms", "1000"));
+        .containsExactly(Map.entry("key.format", "text"), Map.entry("retention.ms", "1000"));
   }
 
   @Test
@@ -188,10 +188,10 @@ class TopicControlTest {
    */
   @Test
   void theLargestTopicInRecordsFitsAndOneMoreIsRefused() {
-    Decision<CreateTopicResponse> largest = create("t", MetadataRecord.MAX_PER_ENTRY - 1, 3, Map.of());
+    Decision<CreateTopicResponse> largest = create("t", MetadataRecord.MAX_PER_ENTRY - 2, 3, Map.of());
     assertThat(largest.records()).hasSize(MetadataRecord.MAX_PER_ENTRY);
 
-    Decision<CreateTopicResponse> larger = create("t", MetadataRecord.MAX_PER_ENTRY - 1, 3,
+    Decision<CreateTopicResponse> larger = create("t", MetadataRecord.MAX_PER_ENTRY - 2, 3,
         Map.of("retention.ms", "1"));
     assertThat(larger.records()).isEmpty();
     assertThat(message(larger)).contains("takes 10001 records", "at most 10000 records and 4194304 bytes",

@@ -55,7 +55,8 @@ class TopicSchemaControlTest {
   void theVersionRisesWithEachNewDocumentEvenAfterADeletion() {
     assertThat(List.of(set(null), set("{}"), set("{}"), set("true"), set(null), set(null), set("true")))
         .containsExactly("0", "1 created", "1", "2", "2", "2", "3 created");
-    assertThat(cluster.image().configs(ConfigResource.topic("t"))).containsOnlyKeys("replica.balance.enable");
+    assertThat(cluster.image().configs(ConfigResource.topic("t"))).containsOnlyKeys("replica.balance.enable",
+        "key.format");
     assertThat(alter("nope", "{}").error()).contains(ErrorCode.UNKNOWN_TOPIC);
   }
 

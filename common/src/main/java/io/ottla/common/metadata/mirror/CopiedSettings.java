@@ -9,7 +9,8 @@ import java.util.Set;
 public final class CopiedSettings {
   private static final Set<String> NAMES = Set.of(TopicConfigs.CLEANUP_POLICY, TopicConfigs.DELETE_RETENTION_MS,
       TopicConfigs.MIN_COMPACTION_LAG_MS, TopicConfigs.MAX_COMPACTION_LAG_MS, TopicConfigs.SEGMENT_MS,
-      TopicConfigs.SEGMENT_BYTES, TopicConfigs.MAX_MESSAGE_BYTES, TopicConfigs.COMPRESSION_TYPE);
+      TopicConfigs.SEGMENT_BYTES, TopicConfigs.MAX_MESSAGE_BYTES, TopicConfigs.COMPRESSION_TYPE,
+      TopicConfigs.KEY_FORMAT);
   private static final List<String> PREFIXES = List.of("retention.", "message.timestamp.", "idempotency.");
 
   private CopiedSettings() {

@@ -1,5 +1,6 @@
 package io.ottla.common.metadata.settings;
 
+import io.ottla.common.metadata.MetadataLevel;
 import java.util.Locale;
 
 /**
@@ -11,6 +12,11 @@ public enum KeyFormat {
   TEXT,
   /** The string's JSON text, with quotes. */
   JSON;
+
+  /** Returns the format of a topic that is created without one at the given metadata level. */
+  public static KeyFormat ofNewTopic(int level) {
+    return level >= MetadataLevel.RELEASE_0_5 ? TEXT : JSON;
+  }
 
   /** Returns the value of the setting. */
   public String value() {

@@ -129,7 +129,7 @@ final class TopicSync {
   }
 
   private void create(Mirror mirror, SourceMetadata.Topic topic, Source.Settings settings, Result result) {
-    SettingChanges wanted = SettingChanges.of(settingsOf(topic.name(), settings), Map.of(), services.view().image());
+    SettingChanges wanted = SettingChanges.ofNewTopic(settingsOf(topic.name(), settings), services.view().image());
     result.warnings().put(topic.name(), wanted.warnings());
     commit(new MirrorRequest.Sync(mirror.name(), topic.name(), null, topic.id(), topic.partitions(), wanted.values(),
         services.view().recordTimeMs()));

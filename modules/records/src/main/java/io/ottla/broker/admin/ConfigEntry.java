@@ -8,6 +8,7 @@ import io.ottla.common.metadata.queue.QueueKind;
 import io.ottla.common.metadata.settings.ClusterConfigs;
 import io.ottla.common.metadata.settings.ConfigKey;
 import io.ottla.common.metadata.settings.ConfigValue;
+import io.ottla.common.metadata.settings.KeyFormat;
 import io.ottla.common.metadata.settings.RemoteConfigs;
 import io.ottla.common.metadata.settings.ShareGroupConfigs;
 import io.ottla.common.metadata.settings.TopicConfigs;
@@ -71,6 +72,10 @@ public record ConfigEntry(String name, String value, Source source, boolean isDe
   static List<Synonym> ofNewTopic(MetadataImage image, Map<String, String> own) {
     return TopicConfigs.all().values().stream().map(key -> {
       String value = own.get(key.name());
+      if (key.name().equals(TopicConfigs.KEY_FORMAT)) {
+        String format = value == null ? KeyFormat.ofNewTopic(image.level()).value() : value.strip();
+        return new Synonym(key.name(), format, Source.DEFAULT_CONFIG);
+      }
       // A cluster default that is not inherited is copied to the new topics that are not compacted.
       Synonym inherited =
           (image.settings(own).compacts() ? defaults(image, key) : clusterWide(image, key.clusterName())).getFirst();

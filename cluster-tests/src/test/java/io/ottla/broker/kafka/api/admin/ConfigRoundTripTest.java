@@ -83,9 +83,21 @@ class ConfigRoundTripTest {
     assertThat(values(TOPIC, "single")).isEqualTo(created).containsEntry(MIN_ISR, "2")
         .containsOnlyKeys(TopicConfigs.all().keySet());
     assertThat(create("copy", created)).isEqualTo(created);
-    assertThat(describe(TOPIC, "copy")).extracting(setting -> setting.configSource())
+    assertThat(describe(TOPIC, "copy")).filteredOn(setting -> !setting.readOnly())
+        .extracting(setting -> setting.configSource())
         .containsOnly(ConfigSource.TOPIC_CONFIG.id());
     assertRoundTrip(TOPIC, "single");
+  }
+
+  /** MirrorMaker copies a topic's own settings to a Kafka cluster, which rejects unknown ones. */
+  @Test
+  void theKeyFormatSurvivesAlterConfigsAndIsNoSettingThatToolsCopy() {
+    assertThat(create("t", Map.of())).containsEntry(TopicConfigs.KEY_FORMAT, "text");
+    assertThat(cluster.errors(Requests.replaceConfigs(TOPIC, "t", Map.of()))).isEmpty();
+
+    assertThat(values(TOPIC, "t")).containsEntry(TopicConfigs.KEY_FORMAT, "text");
+    assertThat(describe(TOPIC, "t")).extracting(setting -> setting.configSource())
+        .doesNotContain(ConfigSource.TOPIC_CONFIG.id());
   }
 
   @Test
@@ -192,7 +204,8 @@ class ConfigRoundTripTest {
     Map<String, String> settings = Map.of("compression.zstd.level", "9", "remote.storage.enable", "false");
     create("new", settings);
 
-    assertThat(cluster.image().configs(ConfigResource.topic("new"))).isEqualTo(settings);
+    assertThat(cluster.image().configs(ConfigResource.topic("new"))).containsAllEntriesOf(settings)
+        .hasSize(settings.size() + 1);
     assertThat(values(TOPIC, "new")).containsAllEntriesOf(settings);
   }
 

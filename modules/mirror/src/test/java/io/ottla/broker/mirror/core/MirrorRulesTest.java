@@ -5,6 +5,8 @@ import static org.assertj.core.api.Assertions.entry;
 
 import io.ottla.common.id.TopicIdPartition;
 import io.ottla.common.metadata.MetadataImage;
+import io.ottla.common.metadata.MetadataLevel;
+import io.ottla.common.metadata.MetadataRecord.FeatureLevel;
 import io.ottla.common.metadata.mirror.MirrorTopic;
 import java.util.Collection;
 import java.util.List;
@@ -49,6 +51,32 @@ class MirrorRulesTest {
         Map.of("retention.ms", "5"), MetadataImage.EMPTY);
     assertThat(wanted.values()).containsExactly(entry("cleanup.policy", "delete"));
     assertThat(wanted.warnings()).singleElement().asString().contains("segment.bytes");
+  }
+
+  private static MetadataImage atLevel(int level) {
+    return MetadataImage.EMPTY.withPending(List.of(new FeatureLevel(MetadataLevel.FEATURE, level)));
+  }
+
+  @Test
+  void aNewTopicGetsTheKeyFormatOfItsSource() {
+    MetadataImage image = atLevel(MetadataLevel.RELEASE_0_5);
+    assertThat(SettingChanges.ofNewTopic(Map.of("retention.ms", "5"), image).values()).as("Kafka")
+        .doesNotContainKey("key.format");
+    assertThat(SettingChanges.ofNewTopic(Map.of("idempotency.window.ms", "5"), image).values()).as("Ottla 0.4.0")
+        .containsEntry("key.format", "json");
+    for (String format : List.of("text", "json")) {
+      assertThat(SettingChanges.ofNewTopic(Map.of("idempotency.window.ms", "5", "key.format", format), image).values())
+          .containsEntry("key.format", format);
+    }
+  }
+
+  @Test
+  void theTextFormatIsCopiedAsSoonAsTheLevelAllowsIt() {
+    Map<String, String> source = Map.of("key.format", "text");
+    SettingChanges early = SettingChanges.ofNewTopic(source, atLevel(MetadataLevel.RELEASE_0_4));
+    assertThat(early.values()).isEmpty();
+    assertThat(early.warnings()).singleElement().asString().contains("ottla features upgrade");
+    assertThat(SettingChanges.of(source, Map.of(), atLevel(MetadataLevel.RELEASE_0_5)).values()).isEqualTo(source);
   }
 
   private static MirrorStatus status(long end, @Nullable Long checkedAgoMs) {

@@ -71,14 +71,24 @@ public final class ReportedConfigs {
   /** Returns the settings of a resource, sorted by name, given those that the metadata has for it. */
   List<Reported> of(MetadataImage image, ConfigResource resource, List<ConfigEntry> stored) {
     return switch (resource.type()) {
-      case TOPIC -> stored.stream()
-          .map(entry -> report(entry.name(), withOwnDefault(entry.synonyms()), false, TopicConfigs.key(entry.name())))
-          .toList();
+      case TOPIC -> stored.stream().map(this::ofTopic).toList();
       case CLUSTER -> stored.stream().map(entry -> clusterWide(entry.name(), entry.synonyms())).toList();
       case BROKER -> ofBroker(image, resource, stored);
       case GROUP -> GroupConfigs.all().stream()
           .map(key -> withDefault(key, stored, groupDefault(image, resource, key))).toList();
     };
+  }
+
+  /**
+   * Reports the key format as a read-only default. Tools copy or reset a topic's own settings, but a Kafka cluster
+   * rejects this one, and a reset leaves it in place.
+   */
+  private Reported ofTopic(ConfigEntry entry) {
+    String name = entry.name();
+    boolean fixed = name.equals(TopicConfigs.KEY_FORMAT);
+    return report(name,
+        fixed ? List.of(new Synonym(name, entry.value(), DEFAULT_CONFIG)) : withOwnDefault(entry.synonyms()), fixed,
+        TopicConfigs.key(name));
   }
 
   /** Returns the value that applies on this broker if the group does not set the setting. */
