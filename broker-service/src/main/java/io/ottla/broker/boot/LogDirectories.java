@@ -194,11 +194,13 @@ final class LogDirectories {
     try {
       LogStore store = new LogStore(one.directory(), config,
           durability == Durability.OS ? UnflushedTailPolicy.FLUSH : UnflushedTailPolicy.COPY, random::nextLong);
-      LogStore.StartReport report = store
-          .start(distrusted ? "the directory failed under an earlier process" : null, recoveryThreads);
+      String machine = machine(one.path());
+      DirectoryState.Registration previous = manifest.registration();
+      LogStore.StartReport report = store.start(distrusted ? "the directory failed under an earlier process" : null,
+          recoveryThreads, previous != null && previous.isCacheIntact(machine));
       LogDir dir = new LogDir(one.path().toString(), one.directory().directoryId(), store, manifest,
           report.recoveries().stream().map(RecoveryReport::id).toList(), one.io(), FileSystemId.of(one.path()));
-      started.add(new Started(dir, report, distrusted, machine(one.path(), manifest.registration())));
+      started.add(new Started(dir, report, distrusted, machine));
     } catch (LogFailedException e) {
       skipAndClose(one, e);
     }
@@ -206,12 +208,10 @@ final class LogDirectories {
 
   /**
    * Returns an id of the current OS boot and mount, which shows whether the page cache survived a restart. Returns an
-   * empty string if the id is unknown, if neither this run nor the previous one relies on the page cache for
-   * durability, or if fault injection, which can discard unflushed data, is enabled.
+   * empty string if the id is unknown, or if fault injection, which can discard unflushed data, is enabled.
    */
-  private String machine(Path dir, DirectoryState.@Nullable Registration previous) {
-    boolean trusted = durability != Durability.SYNC || (previous != null && previous.durability() != Durability.SYNC);
-    return faults.isEnabled() || !trusted ? "" : MachineIdentity.of(dir.resolve(LOGS));
+  private String machine(Path dir) {
+    return faults.isEnabled() ? "" : MachineIdentity.of(dir.resolve(LOGS));
   }
 
   private void skipAndClose(Opened one, Exception e) throws IOException {

@@ -2,6 +2,7 @@ package io.ottla.broker.boot;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.junit.jupiter.api.Assumptions.assumeFalse;
 
 import io.ottla.broker.lifecycle.DirectoryState;
 import io.ottla.broker.lifecycle.Registrar;
@@ -10,8 +11,10 @@ import io.ottla.broker.log.LogConfig;
 import io.ottla.broker.log.LogStore;
 import io.ottla.broker.log.PartitionLog;
 import io.ottla.broker.log.port.PartitionMetadata;
+import io.ottla.broker.log.segment.SegmentNames;
 import io.ottla.broker.partition.LogDir;
 import io.ottla.broker.storage.ForeignDirectoryException;
+import io.ottla.broker.storage.MachineIdentity;
 import io.ottla.common.config.Durability;
 import io.ottla.common.fault.NodeFaults;
 import io.ottla.common.id.TopicIdPartition;
@@ -27,6 +30,8 @@ import java.util.UUID;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Which directories a start uses, and what it believes of them (M10, M12, M13, P44, F14, F18). */
 class LogDirectoriesTest {
@@ -174,6 +179,32 @@ class LogDirectoriesTest {
     assertThat(replaced.dirs().getFirst().store().log(ONE)).isPresent();
     assertThat(restartClass(replaced)).as("it is in another directory now").isEqualTo(RestartClass.CRASH_DURABLE);
     close(replaced);
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void anInvalidBatchBeforeAValidOneIsCorruptionUnlessTheMachineHasRestarted(boolean rebooted) throws IOException {
+    assumeFalse(MachineIdentity.of(root).isEmpty(), "the system has no unique mount ids");
+    LogDirectories before = open(1, a());
+    registered(before, 7);
+    LogDir dir = before.dirs().getFirst();
+    create(dir, ONE, 2);
+    if (rebooted) {
+      dir.manifest().store(new DirectoryState.Registration(7, Durability.SYNC, "boot other mount 1"));
+    }
+    close(before);
+    try (Stream<Path> files = Files.walk(a())) {
+      Path segment = files.filter(file -> file.endsWith(SegmentNames.log(0))).findFirst().orElseThrow();
+      byte[] content = Files.readAllBytes(segment);
+      content[70] ^= 1;
+      Files.write(segment, content);
+    }
+
+    LogDirectories after = open(1, a());
+
+    assertThat(after.dirs().getFirst().store().isCorrupt(ONE)).isEqualTo(!rebooted);
+    assertThat(restartClass(after)).isEqualTo(rebooted ? RestartClass.CRASH_DURABLE : RestartClass.LOSSY);
+    close(after);
   }
 
   @Test

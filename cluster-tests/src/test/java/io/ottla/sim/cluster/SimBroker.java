@@ -165,7 +165,7 @@ final class SimBroker extends SimProcess {
     SeededRandom own = random.split("life" + incarnation());
     LogConfig logs = new LogConfig(cluster.plan().segmentBytes(), 200, AppendLimits.DEFAULT);
     LogStore store = new LogStore(disk, logs, cluster.production().remains(), own.split("salts")::nextLong);
-    LogStore.StartReport report = store.start();
+    LogStore.StartReport report = disk.start(store);
     List<TopicIdPartition> found = report.recoveries().stream().map(RecoveryReport::id).toList();
     DirectoryState record = new DirectoryState(disk);
     List<StartedDirectory> started = List.of(new StartedDirectory(disk.directoryId(), record, "",

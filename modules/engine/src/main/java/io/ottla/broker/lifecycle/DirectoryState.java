@@ -57,7 +57,12 @@ public final class DirectoryState {
    * @param machine identifies the OS boot and the mount at that time, or is empty if unknown; if both are unchanged,
    *     the page cache has lost no data
    */
-  public record Registration(long brokerEpoch, Durability durability, String machine) {}
+  public record Registration(long brokerEpoch, Durability durability, String machine) {
+    /** Returns whether the page cache has lost no data since this registration. */
+    public boolean isCacheIntact(String currentMachine) {
+      return !machine.isEmpty() && machine.equals(currentMachine);
+    }
+  }
 
   /**
    * The epochs of {@code ottla quorum recover}, or 0 without a recovery.

@@ -72,7 +72,7 @@ public final class Registrar {
     if (directory.cleanShutdownEpoch() == previous.brokerEpoch()) {
       return RestartClass.CLEAN;
     }
-    boolean cacheIntact = !previous.machine().isEmpty() && previous.machine().equals(directory.machine());
+    boolean cacheIntact = previous.isCacheIntact(directory.machine());
     return previous.durability() == Durability.SYNC || cacheIntact ? RestartClass.CRASH_DURABLE : RestartClass.LOSSY;
   }
 

@@ -22,6 +22,7 @@ import java.io.IOException;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
+import java.util.OptionalInt;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -29,7 +30,8 @@ import org.slf4j.LoggerFactory;
 /**
  * Recovers a replica's log after a clean or unclean shutdown. Recovery first inspects the log: segments must be
  * contiguous, and every batch from the recovery point on is read and validated. An invalid batch in that range is a
- * torn write that was never acknowledged, so the log is truncated before it.
+ * torn write that was never acknowledged, so the log is truncated before it. It is corruption instead if a valid batch
+ * follows it and the page cache is intact.
  *
  * <p>Any defect below the recovery point is corruption. Recovery then leaves the log unchanged unless the caller
  * requested a repair. If the broker restarts before it has reported the corruption to the controller, it therefore
@@ -61,6 +63,8 @@ final class LogRecovery {
   private long knownDurable;
   /** Whether the segments and their names are known to be durable: after a clean shutdown, or a copy of the tail. */
   private boolean flushed;
+  /** Whether the files still have everything that the last process wrote, even without a flush. */
+  private boolean cacheIntact;
   /** The epochs that were recovered before the tail was copied, or null if it was not copied. */
   private @Nullable LeaderEpochCache copiedEpochs;
 
@@ -97,16 +101,22 @@ final class LogRecovery {
   static Outcome open(PartitionDirectory directory, LogConfig config, long knownDurable, RecoveryPoint recoveryPoint,
       Journal journal, FreeSpaceMargin margin, OnCorruption onCorruption, UnflushedTailPolicy tailPolicy)
       throws IOException {
-    return open(directory, config, knownDurable, recoveryPoint, journal, margin, onCorruption, tailPolicy, false);
+    return open(directory, config, knownDurable, recoveryPoint, journal, margin, onCorruption, tailPolicy, false,
+        false);
   }
 
-  /** Opens the log, and flushes no unchanged file if the last shutdown was clean. */
+  /**
+   * Opens the log, and flushes no unchanged file if the last shutdown was clean.
+   *
+   * @param cacheIntact whether the page cache has lost nothing since the last recovery
+   */
   static Outcome open(PartitionDirectory directory, LogConfig config, long knownDurable, RecoveryPoint recoveryPoint,
       Journal journal, FreeSpaceMargin margin, OnCorruption onCorruption, UnflushedTailPolicy tailPolicy,
-      boolean cleanShutdown) throws IOException {
+      boolean cleanShutdown, boolean cacheIntact) throws IOException {
     LogRecovery recovery =
         new LogRecovery(directory, config, knownDurable, recoveryPoint, journal, margin, onCorruption);
     recovery.flushed = cleanShutdown;
+    recovery.cacheIntact = cacheIntact;
     return recovery.runOrClose(onCorruption, tailPolicy);
   }
 
@@ -304,6 +314,22 @@ final class LogRecovery {
     if (endOffset < knownDurable) {
       corruption = "the log ends at " + endOffset + " although everything below " + knownDurable + " was flushed"
           + (scan.problem() == null ? "" : ": " + scan.problem());
+    } else if (scan.problem() != null && (cacheIntact || deep)) {
+      // A repair searches even after a reboot, so that it salvages the valid batches.
+      inspectInvalidTail(segment, scan.problem());
+    }
+  }
+
+  private void inspectInvalidTail(Segment segment, String problem) throws IOException {
+    OptionalInt valid = new ValidBatchSearch(segment.file(), position, segment.size(), endOffset).run();
+    if (valid.isEmpty()) {
+      return;
+    }
+    corruption = "the log ends at " + endOffset + " although " + segment.file().name() + " has a valid batch at byte "
+        + valid.getAsInt() + ": " + problem;
+    if (!deep) {
+      // After a reboot, the same bytes would count as a torn write.
+      CorruptionMarker.write(directory, corruption);
     }
   }
 

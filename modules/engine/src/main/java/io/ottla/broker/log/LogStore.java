@@ -106,14 +106,21 @@ public final class LogStore implements AutoCloseable {
    * @param unreliableReason the reason why the directory is unreliable, or null to start normally
    */
   public StartReport start(@Nullable String unreliableReason) {
-    return start(unreliableReason, LogDirectory.CONCURRENCY);
+    return start(unreliableReason, LogDirectory.CONCURRENCY, false);
   }
 
-  /** Like {@link #start(String)}, with the number of logs to recover at a time, and later to close at a time. */
-  public StartReport start(@Nullable String unreliableReason, int threads) {
+  /**
+   * Like {@link #start(String)}, with the number of logs to recover at a time, and later to close at a time.
+   *
+   * @param cacheIntact whether the page cache has lost nothing since the last completed startup, so that an invalid
+   *     batch before a valid one cannot be a torn write
+   */
+  public StartReport start(@Nullable String unreliableReason, int threads, boolean cacheIntact) {
     recoveryThreads = threads;
+    LogStoreStartup.Opener opener = (partition, onCorruption, policy, cleanShutdown) -> open(partition, onCorruption,
+        policy, cleanShutdown, cacheIntact);
     try {
-      StartReport report = new LogStoreStartup(directory, recoveryPoints, corrupt, this::open, unreliableReason)
+      StartReport report = new LogStoreStartup(directory, recoveryPoints, corrupt, opener, unreliableReason)
           .run(tailPolicy, threads, defaults.budget());
       journalCorruptions = report.journalCorruptions().size();
       return report;
@@ -128,10 +135,10 @@ public final class LogStore implements AutoCloseable {
   }
 
   private RecoveryReport open(PartitionDirectory partition, LogRecovery.OnCorruption onCorruption,
-      UnflushedTailPolicy policy, boolean cleanShutdown) throws IOException {
+      UnflushedTailPolicy policy, boolean cleanShutdown, boolean cacheIntact) throws IOException {
     TopicIdPartition id = partition.metadata().id();
     LogRecovery.Outcome outcome = LogRecovery.open(partition, defaults, recoveryPoints.get(id), recoveryPoints.of(id),
-        journal, margin, onCorruption, policy, cleanShutdown);
+        journal, margin, onCorruption, policy, cleanShutdown, cacheIntact);
     RecoveryReport report = outcome.report();
     if (outcome.log() == null) {
       corrupt.put(id, partition);
@@ -242,8 +249,6 @@ public final class LogStore implements AutoCloseable {
     }
     try {
       CorruptionMarker.write(log.segments().directory(), reason);
-    } catch (StorageFullException e) {
-      LOG.warn("partition={} cannot be marked as corrupt: {}", id, e.getMessage());
     } catch (IOException e) {
       throw new LogFailedException("cannot mark " + id + " as corrupt", e);
     }
@@ -264,7 +269,7 @@ public final class LogStore implements AutoCloseable {
       throw new IllegalStateException(id + " is not corrupt");
     }
     try {
-      RecoveryReport report = open(partition, LogRecovery.OnCorruption.TRUNCATE, tailPolicy, false);
+      RecoveryReport report = open(partition, LogRecovery.OnCorruption.TRUNCATE, tailPolicy, false, false);
       LOG.info("event=log_repaired partition={} logEndOffset={}", id, report.logEndOffset());
       CorruptionMarker.delete(partition);
       return log(id).orElseThrow(() -> new IllegalStateException(id + " was not opened"));

@@ -113,7 +113,7 @@ final class JournalSimulationTest {
     private void restart() {
       disk.scheduleWith((tasks, _) -> shuffled(tasks).forEach(Runnable::run));
       store = new LogStore(disk, LogConfig.DEFAULT, UnflushedTailPolicy.COPY, random::nextLong);
-      LogStore.StartReport report = store.start();
+      LogStore.StartReport report = disk.start(store);
       assertThat(report.isCorrupt()).as("corruption after a restart: %s", report).isFalse();
       for (Model model : models) {
         List<String> found = Batches.values(log(model)).stream().map(String::strip).toList();

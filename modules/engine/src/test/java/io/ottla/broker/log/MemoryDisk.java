@@ -56,6 +56,8 @@ public final class MemoryDisk implements LogDirectory {
   private int flushes;
   private int failingFlush = -1;
   private volatile ObjIntConsumer<List<Runnable>> scheduler = (tasks, _) -> tasks.forEach(Runnable::run);
+  /** Whether the disk has kept its power since the last completed {@link #start}. */
+  private volatile boolean cacheIntact = true;
   private final UUID id;
 
   /** The disk of tests that need only one. */
@@ -206,8 +208,16 @@ public final class MemoryDisk implements LogDirectory {
     return forcesJournal;
   }
 
+  /** Starts a store of this disk as a broker does, which knows whether its machine has restarted. */
+  public LogStore.StartReport start(LogStore store) {
+    LogStore.StartReport report = store.start(null, CONCURRENCY, cacheIntact);
+    cacheIntact = true;
+    return report;
+  }
+
   /** What a restart finds after a power cut. Handles opened before must not be used any more. */
   public synchronized void losePower(Random random) {
+    cacheIntact = false;
     stepsToPowerCut = -1;
     partitions.values().forEach(directory -> directory.losePower(random));
     journals.values().forEach(journal -> journal.losePower(random));

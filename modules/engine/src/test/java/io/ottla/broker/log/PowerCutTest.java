@@ -146,11 +146,11 @@ class PowerCutTest {
 
   private static PartitionLog start(MemoryDisk disk) {
     LogStore store = new LogStore(disk, CONFIG);
-    return start(store);
+    return start(disk, store);
   }
 
-  private static PartitionLog start(LogStore store) {
-    LogStore.StartReport report = store.start();
+  private static PartitionLog start(MemoryDisk disk, LogStore store) {
+    LogStore.StartReport report = disk.start(store);
     assertThat(report.recoveries()).allMatch(recovery -> recovery.corruption() == null);
     assertThat(report.journalCorruptions()).isEmpty();
     List<NewLog> missing = Stream.of(NEIGHBOUR, Batches.METADATA).filter(one -> store.log(one.id()).isEmpty())
@@ -161,7 +161,7 @@ class PowerCutTest {
 
   private static void live(MemoryDisk disk, Model model, Random random) {
     LogStore store = new LogStore(disk, CONFIG);
-    PartitionLog log = start(store);
+    PartitionLog log = start(disk, store);
     verifyAfterRestart(log, model);
     int operations = random.nextInt(200);
     for (int i = 0; i < operations; i++) {

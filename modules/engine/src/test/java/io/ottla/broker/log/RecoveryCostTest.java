@@ -106,7 +106,7 @@ class RecoveryCostTest {
   @Test
   void oneRecoveryThreadRecoversOneLogAtATime() {
     create(100);
-    assertThat(directory.measure(() -> new LogStore(directory, config).start(null, 1)).longestSequence())
+    assertThat(directory.measure(() -> new LogStore(directory, config).start(null, 1, false)).longestSequence())
         .isGreaterThanOrEqualTo(200);
   }
 
