@@ -115,7 +115,7 @@ public enum ErrorCode {
   UNKNOWN_USER(Outcome.REFUSED, false),
   /** The change would leave no principal that may alter the cluster. */
   LAST_ADMINISTRATOR(Outcome.REFUSED, false),
-  /** The idempotency key was used for a request with different content. */
+  /** The idempotency key, or a producer session's sequence number, was used for a request with different content. */
   IDEMPOTENCY_KEY_REUSED(Outcome.REFUSED, false),
   /** The deadline passed while an earlier request with the same idempotency key was still in progress. */
   IDEMPOTENCY_KEY_IN_USE(Outcome.UNKNOWN, true),
@@ -251,6 +251,8 @@ public enum ErrorCode {
   SESSION_FENCED(Outcome.REFUSED, false),
   /** The request does not have the next sequence number of its producer session. */
   SESSION_SEQUENCE_GAP(Outcome.REFUSED, false),
+  /** The producer session has used the sequence number, but too long ago to tell whether the request is a retry. */
+  SESSION_SEQUENCE_TOO_OLD(Outcome.UNKNOWN, false),
   /** A leader or coordinator has no memory for a new idempotency key or producer session, and has sent OVERLOADED. */
   TOO_MANY_KEYS(Outcome.REFUSED, true),
   /** The partition does not end at the offset that a conditional write expects. */

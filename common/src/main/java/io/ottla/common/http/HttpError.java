@@ -50,6 +50,7 @@ public record HttpError(int status, int errorCode) {
           NON_EMPTY_GROUP, STALE_CONNECTION -> new HttpError(409, 40903);
       case IDEMPOTENCY_KEY_IN_USE -> new HttpError(409, 40910);
       case SESSION_SEQUENCE_GAP -> new HttpError(409, 40911);
+      case SESSION_SEQUENCE_TOO_OLD -> new HttpError(409, 40922);
       case LEASE_LOST -> new HttpError(409, 40912);
       case PRODUCER_FENCED, INVALID_TXN_STATE, INVALID_PRODUCER_ID_MAPPING, CONCURRENT_TRANSACTIONS,
           UNSTABLE_OFFSET_COMMIT -> new HttpError(409, 40913);

@@ -33,7 +33,8 @@ public final class GuardFormat {
     switch (guard) {
       case WriteGuard.Key key ->
           out.putInt(key.user()).putLong(key.fingerprint()).putInt(key.firstOrdinal()).putInt(key.partitionCount());
-      case WriteGuard.Session session -> out.putLong(session.epoch()).putLong(session.sequence()).putInt(0);
+      case WriteGuard.Session session ->
+          out.putLong(session.epoch()).putLong(session.sequence()).putInt(session.checksum());
     }
   }
 
@@ -48,7 +49,7 @@ public final class GuardFormat {
     return switch (kind) {
       case KEY, ONE_TIME_KEY ->
           new WriteGuard.Key(digest, timeMs, in.getInt(), in.getLong(), in.getInt(), in.getInt(), kind == ONE_TIME_KEY);
-      case SESSION -> new WriteGuard.Session(digest, timeMs, in.getLong(), in.getLong());
+      case SESSION -> new WriteGuard.Session(digest, timeMs, in.getLong(), in.getLong(), in.getInt());
       default -> null;
     };
   }

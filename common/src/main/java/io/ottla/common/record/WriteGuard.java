@@ -26,6 +26,22 @@ public sealed interface WriteGuard {
   record Key(UUID digest, long timeMs, int user, long fingerprint, int firstOrdinal, int partitionCount,
       boolean oneTime) implements WriteGuard {}
 
-  /** The marker of a request in a producer session. The sequence counts requests. */
-  record Session(UUID digest, long timeMs, long epoch, long sequence) implements WriteGuard {}
+  /**
+   * The marker of a request in a producer session.
+   *
+   * @param sequence counts requests
+   * @param checksum a hash of the request's content, or {@link #NO_CHECKSUM}
+   */
+  record Session(UUID digest, long timeMs, long epoch, long sequence, int checksum) implements WriteGuard {
+    public static final int NO_CHECKSUM = 0;
+
+    public Session(UUID digest, long timeMs, long epoch, long sequence) {
+      this(digest, timeMs, epoch, sequence, NO_CHECKSUM);
+    }
+
+    /** Returns whether both requests have a checksum, and the checksums differ. */
+    public boolean hasOtherContentThan(Session other) {
+      return checksum != NO_CHECKSUM && other.checksum != NO_CHECKSUM && checksum != other.checksum;
+    }
+  }
 }

@@ -36,7 +36,7 @@ class GuardFormatTest {
   @EnumSource(names = "UNKNOWN", mode = EnumSource.Mode.EXCLUDE)
   void aMarkerSurvivesTheLeadersRewritesAndIsHiddenFromReaders(Compression compression) {
     for (WriteGuard guard : List.of(KEY, new WriteGuard.Key(new UUID(1, 2), NOW, 0, 0, 0, 0, true),
-        new WriteGuard.Session(new UUID(1, 2), NOW, (1L << 53) - 1, 7))) {
+        new WriteGuard.Session(new UUID(1, 2), NOW, (1L << 53) - 1, 7, -8))) {
       ByteBuffer stored = BatchCompression.recompress(batch(guard, compression), Compression.GZIP);
       BatchValidator.checkForAppend(stored, 0, stored.limit(), AppendLimits.DEFAULT, NOW);
       assertThat(view(stored).guard()).isEqualTo(guard);

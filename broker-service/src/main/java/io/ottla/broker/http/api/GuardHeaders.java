@@ -114,8 +114,8 @@ public final class GuardHeaders {
     if (!isPresent()) {
       return this;
     }
-    ProduceGuard.Identity identity =
-        key == null ? session : identity(key, request, route, partition, body);
+    ProduceGuard.Identity identity = key != null ? identity(key, request, route, partition, body)
+        : session != null ? session.withFingerprint(Fingerprint.of(request, route, partition, body)) : null;
     return new GuardHeaders(partition, key, session, condition, new ProduceGuard(identity, condition));
   }
 
@@ -139,12 +139,6 @@ public final class GuardHeaders {
     }
   }
 
-  /** Returns whether the results belong to an old request of a session, whose response is 204 without a body. */
-  public static boolean isSuperseded(RecordResults results) {
-    GuardReceipt receipt = results.receipt();
-    return receipt != null && receipt.isSuperseded();
-  }
-
   private void describe(RecordResults results, GuardReceipt receipt, HttpServletResponse response) {
     if (receipt.replayed()) {
       response.setHeader(REPLAYED, "true");
@@ -152,9 +146,9 @@ public final class GuardHeaders {
     setWindow(receipt.windowMs(), response);
     int last = results.size() - 1;
     boolean written = last >= 0 && results.failure(last) == null;
-    if (session != null && (written || receipt.isSuperseded())) {
+    if (session != null && written) {
       response.setHeader(EPOCH, Long.toString(session.epoch()));
-      response.setHeader(SEQUENCE, Long.toString(written ? session.sequence() : receipt.supersededBy()));
+      response.setHeader(SEQUENCE, Long.toString(session.sequence()));
     }
     if (condition != null && written) {
       setTag(receipt.topicId(), results.offset(last) + 1, response);
@@ -172,6 +166,8 @@ public final class GuardHeaders {
         setTag(rejection.topicId(), rejection.current(), response);
       } else if (failure.code() == ErrorCode.SESSION_FENCED) {
         response.setHeader(EPOCH, Long.toString(rejection.current()));
+      } else if (failure.code() == ErrorCode.SESSION_SEQUENCE_TOO_OLD) {
+        response.setHeader(SEQUENCE, Long.toString(rejection.current()));
       } else {
         response.setHeader("Producer-Expected-Seq", Long.toString(rejection.current()));
         response.setHeader("Producer-Received-Seq", Long.toString(Objects.requireNonNull(session).sequence()));

@@ -8,6 +8,7 @@ import io.ottla.broker.runtime.SingleBroker;
 import io.ottla.broker.schema.TestSchemas;
 import io.ottla.common.config.Dialect;
 import io.ottla.common.error.ErrorCode;
+import io.ottla.common.metadata.MetadataLevel;
 import io.ottla.common.metadata.MetadataRecord;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
@@ -367,18 +368,34 @@ class SafeRetriesApiTest {
   }
 
   @Test
-  void aSessionReplaysItsLastFiveRequestsWithoutComparingTheBody() throws Exception {
+  void aSessionReplaysItsLastFiveRequestsAndReportsOlderOnesAsUnknown() throws Exception {
     HttpResponse<String> first = session(3, 0, TWO);
     assertThat(header(first, "Producer-Epoch") + " " + header(first, "Producer-Seq")).isEqualTo("3 0");
     for (int sequence = 1; sequence < 5; sequence++) {
       assertThat(header(session(3, sequence, ONE), "Producer-Seq")).isEqualTo("" + sequence);
     }
-    assertReplay(session(3, 0, ONE), first);
+    assertReplay(session(3, 0, TWO), first);
     session(3, 5, ONE);
     HttpResponse<String> old = session(3, 0, TWO);
-    assertThat(old.statusCode()).isEqualTo(204);
-    assertThat(header(old, REPLAYED) + " " + header(old, "Producer-Seq")).isEqualTo("true 5");
+    assertError(old, 409, 40922);
+    assertThat(old.body()).contains("\"outcome\":\"unknown\"");
+    assertThat(header(old, REPLAYED) + " " + header(old, "Producer-Seq")).isEqualTo("absent 5");
     assertThat(broker.values()).hasSize(7);
+  }
+
+  @Test
+  void aSessionRejectsAUsedSequenceNumberWithOtherRecords() throws Exception {
+    broker.change(List.of(new MetadataRecord.FeatureLevel(MetadataLevel.FEATURE, MetadataLevel.RELEASE_0_5)));
+    session(0, 0, ONE);
+    HttpResponse<String> restarted = session(0, 0, TWO);
+    assertError(restarted, 422, 42210);
+    assertThat(restarted.body()).contains("higher epoch", "\"outcome\":\"refused\"");
+    for (String key : List.of("a", "b")) {
+      assertThat(post(PARTITION + "/records", "1", "Producer-Id: p", "Producer-Epoch: 0", "Producer-Seq: 1",
+          "Record-Key: " + key).statusCode()).isEqualTo(key.equals("a") ? 200 : 422);
+    }
+    assertThat(session(1, 0, TWO).statusCode()).isEqualTo(200);
+    assertThat(broker.values()).hasSize(4);
   }
 
   @Test

@@ -141,6 +141,7 @@ record ReplicaSamples(GoldenFile golden) {
     guard("key", new WriteGuard.Key(new UUID(1, 2), TIME_MS, 3, 4, 5, 6, false));
     guard("one-time key", new WriteGuard.Key(new UUID(1, 2), TIME_MS, 3, 4, 5, 6, true));
     guard("session", new WriteGuard.Session(new UUID(1, 2), TIME_MS, 3, 4));
+    guard("session with checksum", new WriteGuard.Session(new UUID(1, 2), TIME_MS, 3, 4, 5));
     outcome("known", new GuardedMessages.Response(GuardedMessages.Response.KNOWN, 0,
         List.of(new GuardedMessages.Run(1, 2, 41, 6, TIME_MS, true),
             new GuardedMessages.Run(3, 4, 43, 6, null, false))),

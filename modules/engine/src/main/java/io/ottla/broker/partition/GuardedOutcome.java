@@ -20,7 +20,7 @@ public sealed interface GuardedOutcome {
    */
   record Known(List<Run> runs) implements GuardedOutcome {}
 
-  /** The session's request was written earlier, but its offsets are no longer known. */
+  /** The session has used the sequence number, but that request's offsets and checksum are no longer known. */
   record Superseded(long lastSequence) implements GuardedOutcome {}
 
   /** The session's request was rejected, because it does not have the next sequence number. */

@@ -168,7 +168,10 @@ public final class GuardedPartition {
       case GuardMatch.New _ -> null;
       case GuardMatch.Duplicate duplicate -> known(duplicate.runs(), guard, sent);
       case GuardMatch.Reused _ -> GuardedOutcome.failed(ErrorCode.IDEMPOTENCY_KEY_REUSED,
-          "The idempotency key was already used for a different request. Use a new key for each request.");
+          guard instanceof WriteGuard.Session session
+              ? "Sequence " + session.sequence() + " of epoch " + session.epoch() + " was already used for a different "
+                  + "request. A producer that restarts must use a higher epoch, and start at sequence 0."
+              : "The idempotency key was already used for a different request. Use a new key for each request.");
       case GuardMatch.Superseded superseded -> new GuardedOutcome.Superseded(superseded.lastSequence());
       case GuardMatch.Gap gap -> new GuardedOutcome.SequenceGap(gap.expectedSequence());
       case GuardMatch.Fenced fenced -> new GuardedOutcome.Fenced(fenced.currentEpoch());

@@ -17,6 +17,8 @@ import io.ottla.common.error.ErrorCode;
 import io.ottla.common.error.OttlaException;
 import io.ottla.common.memory.HeldMemory;
 import io.ottla.common.metadata.MetadataImage;
+import io.ottla.common.metadata.MetadataLevel;
+import io.ottla.common.metadata.MetadataRecord;
 import io.ottla.common.metadata.MetadataRecord.ConfigRecord;
 import io.ottla.common.metadata.PartitionCountHistory;
 import io.ottla.common.metadata.QuorumRecovery;
@@ -32,6 +34,7 @@ import java.util.concurrent.Callable;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
+import java.util.function.BiFunction;
 import java.util.stream.IntStream;
 import org.assertj.core.api.ThrowableAssert.ThrowingCallable;
 import org.jspecify.annotations.Nullable;
@@ -361,6 +364,20 @@ class GuardedProduceTest {
 
   private static ProduceGuard session(long sequence) {
     return new ProduceGuard(new ProduceGuard.Session("p", 0, sequence), null);
+  }
+
+  @Test
+  void aSessionStoresChecksumsFromLevel6AndComparesOnlyStoredOnes() {
+    List<ProducerRecord> records = List.of(record(0, null, "a"));
+    BiFunction<Integer, Long, ProduceGuard> request = (sequence,
+        fingerprint) -> new ProduceGuard(new ProduceGuard.Session("p", 0, sequence).withFingerprint(fingerprint), null);
+    produce(request.apply(0, 7L), records);
+    broker.change(List.of(new MetadataRecord.FeatureLevel(MetadataLevel.FEATURE, MetadataLevel.RELEASE_0_5)));
+    assertThat(replayed(produce(request.apply(0, 8L), records))).isTrue();
+    produce(request.apply(1, 0L), records);
+    assertThat(replayed(produce(request.apply(1, 0L), records))).isTrue();
+    fails(ErrorCode.IDEMPOTENCY_KEY_REUSED, () -> produce(request.apply(1, 8L), records));
+    assertThat(broker.values()).hasSize(2);
   }
 
   /** Lets the gateway's next query to the controller reveal a new leader epoch in which this request was written. */

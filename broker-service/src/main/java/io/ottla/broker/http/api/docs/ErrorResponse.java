@@ -59,10 +59,12 @@ public enum ErrorResponse {
       + "`none`, or the committed offset is not the expected one.", ErrorCode.PARTITION_NOT_ASSIGNED,
       "No current assignment for partition orders-7."),
   RETRY_CONFLICT("An earlier request with this idempotency key is still in progress (40910), the request does not "
-      + "have the next sequence number of its producer session (40911), or the topic is read-only (40918).",
+      + "have the next sequence number of its producer session (40911) or has one that is too old to compare "
+      + "(40922), or the topic is read-only (40918).",
       ErrorCode.IDEMPOTENCY_KEY_IN_USE,
       "An earlier request with this key is still in progress. Retry the request.", RETRY_AFTER,
-      ResponseHeader.PRODUCER_EXPECTED_SEQ, ResponseHeader.PRODUCER_RECEIVED_SEQ, ResponseHeader.IDEMPOTENCY_WINDOW_MS),
+      ResponseHeader.PRODUCER_EXPECTED_SEQ, ResponseHeader.PRODUCER_RECEIVED_SEQ, ResponseHeader.PRODUCER_SEQ,
+      ResponseHeader.IDEMPOTENCY_WINDOW_MS),
   WRITE_TARGET_NOT_FOUND("A topic (40401), a partition (40402) or the consumer (40403) does not exist.",
       ErrorCode.UNKNOWN_TOPIC, "Topic orders not found."),
   WRITE_CONFLICT(
@@ -78,8 +80,8 @@ public enum ErrorResponse {
   CONDITION_FAILED("The partition does not end at the expected offset (41201), but at `end_offset`.",
       ErrorCode.OFFSET_MISMATCH, "The partition ends at offset 58, but the request expects offset 57.",
       ResponseHeader.ETAG),
-  KEY_REUSED("A value is missing or invalid (422), the body is empty (42206), the idempotency key was used for a "
-      + "different request (42210), or a value does not match the topic's schema (42211).",
+  KEY_REUSED("A value is missing or invalid (422), the body is empty (42206), the idempotency key or sequence number "
+      + "was used for a different request (42210), or a value does not match the topic's schema (42211).",
       ErrorCode.IDEMPOTENCY_KEY_REUSED, "The idempotency key was used for a different request. Use a new key.",
       ResponseHeader.IDEMPOTENCY_WINDOW_MS),
   TRIMMED("The offset is before the log start (41001). Continue at `Log-Start-Offset`.", ErrorCode.OFFSET_TRIMMED,

@@ -78,11 +78,6 @@ public final class GuardDocs {
     if (!toPartition) {
       return List.of(ErrorResponse.RETRY_CONFLICT, ErrorResponse.KEY_REUSED);
     }
-    ApiResponse empty = operation.getResponses().get("204");
-    if (empty != null) {
-      empty.description(empty.getDescription() + " In a producer session: the request was written earlier, and its "
-          + "offsets are no longer known.");
-    }
     return List.of(ErrorResponse.RETRY_CONFLICT, ErrorResponse.KEY_REUSED, ErrorResponse.FENCED,
         ErrorResponse.CONDITION_FAILED);
   }

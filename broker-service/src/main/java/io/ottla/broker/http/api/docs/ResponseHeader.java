@@ -31,7 +31,7 @@ public enum ResponseHeader {
   IDEMPOTENCY_WINDOW_MS("int64", false, "With an `Idempotency-Key`: the milliseconds for which keys are currently "
       + "remembered. A retry of an older request may be written again. 0 if the window is not known."),
   PRODUCER_EPOCH("int64", false, "In a producer session: the current epoch."),
-  PRODUCER_SEQ("int64", false, "In a producer session: the request's sequence number, or the last one with 204."),
+  PRODUCER_SEQ("int64", false, "In a producer session: the request's sequence number, or the last one with 40922."),
   PRODUCER_EXPECTED_SEQ("int64", false, "The sequence number that the partition expects from the session."),
   PRODUCER_RECEIVED_SEQ("int64", false, "The sequence number of the rejected request."),
   ETAG("", false, "The topic ID, partition and end offset, for `If-Match` in a conditional write."),

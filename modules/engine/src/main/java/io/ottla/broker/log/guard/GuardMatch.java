@@ -25,7 +25,7 @@ public sealed interface GuardMatch {
    */
   record Duplicate(List<GuardEntry> runs, long endOffset) implements GuardMatch {}
 
-  /** The key belongs to a request with another fingerprint. */
+  /** The key or the sequence number belongs to a request with other content. */
   record Reused(long endOffset) implements GuardMatch {}
 
   /** The request precedes those requests of its session whose offsets are known. */

@@ -82,7 +82,8 @@ final class SessionTable {
     if (age < Math.min(REPLAYED, history.size())) {
       GuardEntry original = history.get(history.size() - 1 - (int) age);
       if (session(original).epoch() == request.epoch() && session(original).sequence() == request.sequence()) {
-        return new GuardMatch.Duplicate(List.of(original), original.endOffset());
+        return request.hasOtherContentThan(session(original)) ? new GuardMatch.Reused(original.endOffset())
+            : new GuardMatch.Duplicate(List.of(original), original.endOffset());
       }
     }
     return new GuardMatch.Superseded(last.sequence(), endOffset);

@@ -6,14 +6,6 @@ import java.util.UUID;
  * The part of a guarded request's result that concerns the whole request.
  *
  * @param replayed whether an earlier request wrote the records, and this request wrote nothing
- * @param supersededBy the session's last sequence if the offsets of the replayed request are no longer known, so that
- *     there are no results; otherwise {@link #NOT_SUPERSEDED}
  * @param windowMs for an idempotency key, the shortest window that a leader has stated, or 0 if none has
  */
-public record GuardReceipt(UUID topicId, boolean replayed, long supersededBy, long windowMs) {
-  public static final long NOT_SUPERSEDED = -1;
-
-  public boolean isSuperseded() {
-    return supersededBy != NOT_SUPERSEDED;
-  }
-}
+public record GuardReceipt(UUID topicId, boolean replayed, long windowMs) {}

@@ -30,6 +30,13 @@ public final class GuardRejection extends OttlaException {
         topicId, expected);
   }
 
+  static GuardRejection sequenceTooOld(UUID topicId, long sequence, long last) {
+    return new GuardRejection(ErrorCode.SESSION_SEQUENCE_TOO_OLD, "The request has sequence " + sequence
+        + ", but this producer has reached " + last + ", so the partition cannot compare it with the original. If the "
+        + "request is a retry, it is already written. If the producer has restarted, use a higher epoch, and start at "
+        + "sequence 0.", Map.of(), topicId, last);
+  }
+
   static GuardRejection offsetMismatch(UUID topicId, String expectation, long endOffset) {
     return new GuardRejection(ErrorCode.OFFSET_MISMATCH, "The partition ends at offset " + endOffset
         + ", but the request expects " + expectation + ". Read the partition again before you retry.",
@@ -40,7 +47,7 @@ public final class GuardRejection extends OttlaException {
     return topicId;
   }
 
-  /** Returns the session's epoch, the expected sequence or the partition's end offset, depending on the code. */
+  /** Returns the session's epoch, its expected or last sequence, or the end offset, depending on the code. */
   public long current() {
     return current;
   }

@@ -73,7 +73,7 @@ public final class GuardedRequest {
       LeaderRouter router,
       BatchSender sender, long timeMs) {
     this.command = command;
-    this.guard = Objects.requireNonNull(command.guard());
+    this.guard = Objects.requireNonNull(command.guard()).atLevel(router.image().level());
     this.fence = fence;
     this.topicId = topicId;
     this.rules = rules;

@@ -20,9 +20,8 @@ final class GuardedResults {
   private boolean mayHaveWritten;
   private boolean revalidated;
   private @Nullable OttlaException rejection;
-  /** The results of the original request of a session, which may have had other records. */
+  /** The results of the original request of a session. */
   private @Nullable RecordResults original;
-  private long supersededBy = GuardReceipt.NOT_SUPERSEDED;
 
   GuardedResults(ProduceGuard guard, UUID topicId, int records) {
     this.guard = guard;
@@ -52,10 +51,8 @@ final class GuardedResults {
   void decide(GuardedOutcome decision, int partition) {
     switch (decision) {
       case GuardedOutcome.Known(List<GuardedOutcome.Run> runs) -> original = resultsOf(runs.getFirst(), partition);
-      case GuardedOutcome.Superseded(long lastSequence) -> {
-        original = new RecordResults(0);
-        supersededBy = lastSequence;
-      }
+      case GuardedOutcome.Superseded(long lastSequence) ->
+          rejection = GuardRejection.sequenceTooOld(topicId, session().sequence(), lastSequence);
       case GuardedOutcome.SequenceGap(long expected) ->
           rejection = GuardRejection.sequenceGap(topicId, session().sequence(), expected);
       case GuardedOutcome.Fenced(long epoch) -> rejection = GuardRejection.fenced(topicId, session().epoch(), epoch);
@@ -109,7 +106,7 @@ final class GuardedResults {
       throw rejection;
     }
     if (original != null) {
-      return original.with(new GuardReceipt(topicId, !mayHaveWritten || original.isEmpty(), supersededBy, windowMs));
+      return original.with(new GuardReceipt(topicId, !mayHaveWritten, windowMs));
     }
     boolean mayExist = mayHaveWritten || IntStream.range(0, results.size()).mapToObj(results::failure)
         .anyMatch(failed -> failed == null || failed.code().outcome() != Outcome.REFUSED);
@@ -132,7 +129,6 @@ final class GuardedResults {
         complete &= failed.code().outcome() == Outcome.REFUSED && !failed.code().retriable();
       }
     }
-    return results
-        .with(new GuardReceipt(topicId, found && complete && !mayHaveWritten, GuardReceipt.NOT_SUPERSEDED, windowMs));
+    return results.with(new GuardReceipt(topicId, found && complete && !mayHaveWritten, windowMs));
   }
 }

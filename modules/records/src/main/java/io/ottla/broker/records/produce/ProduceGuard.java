@@ -1,5 +1,8 @@
 package io.ottla.broker.records.produce;
 
+import static io.ottla.common.record.WriteGuard.Session.NO_CHECKSUM;
+
+import io.ottla.common.metadata.MetadataLevel;
 import java.util.UUID;
 import org.jspecify.annotations.Nullable;
 
@@ -23,8 +26,20 @@ public record ProduceGuard(@Nullable Identity identity, @Nullable Condition cond
   /** @param fingerprint a hash of everything in the request that determines its records */
   public record IdempotencyKey(String key, long fingerprint) implements Identity {}
 
-  /** @param sequence counts the session's requests to one partition */
-  public record Session(String id, long epoch, long sequence) implements Identity {}
+  /**
+   * @param sequence counts the session's requests to one partition
+   * @param checksum a hash of everything in the request that determines its records, or zero for none
+   */
+  public record Session(String id, long epoch, long sequence, int checksum) implements Identity {
+    public Session(String id, long epoch, long sequence) {
+      this(id, epoch, sequence, NO_CHECKSUM);
+    }
+
+    /** Returns this session with the checksum of a fingerprint. Checksums are stored, so this must never change. */
+    public Session withFingerprint(long fingerprint) {
+      return new Session(id, epoch, sequence, (int) fingerprint == NO_CHECKSUM ? 1 : (int) fingerprint);
+    }
+  }
 
   /**
    * A compare-and-set condition on the end of a partition.
@@ -38,6 +53,13 @@ public record ProduceGuard(@Nullable Identity identity, @Nullable Condition cond
     boolean names(UUID actualTopicId, int actualPartition) {
       return partition == actualPartition && (topicId == null || topicId.equals(actualTopicId));
     }
+  }
+
+  /** Returns this guard without the parts that the markers of a metadata level do not store. */
+  ProduceGuard atLevel(int level) {
+    return level < MetadataLevel.RELEASE_0_5 && identity instanceof Session session
+        ? new ProduceGuard(new Session(session.id(), session.epoch(), session.sequence()), condition)
+        : this;
   }
 
   /** Returns whether the request is written as one batch, completely or not at all. */

@@ -43,7 +43,8 @@ public record RequestMarker(ProduceGuard guard, UUID digest, int user, long time
       case null -> new WriteGuard.Key(digest, timeMs, user, 0, firstOrdinal, partitionCount, true);
       case ProduceGuard.IdempotencyKey key ->
           new WriteGuard.Key(digest, timeMs, user, key.fingerprint(), firstOrdinal, partitionCount, false);
-      case ProduceGuard.Session session -> new WriteGuard.Session(digest, timeMs, session.epoch(), session.sequence());
+      case ProduceGuard.Session session ->
+          new WriteGuard.Session(digest, timeMs, session.epoch(), session.sequence(), session.checksum());
     };
   }
 }

@@ -150,7 +150,7 @@ public final class BodyProduceController {
       HttpServletResponse response) throws IOException {
     ProduceJson.countErrors(results, request);
     ProduceJson json = ProduceJson.requiringAll(results, ClientListener.of(request));
-    if ((json.failure() == null && async) || GuardHeaders.isSuperseded(results)) {
+    if (json.failure() == null && async) {
       response.setStatus(HttpServletResponse.SC_NO_CONTENT);
       return;
     }

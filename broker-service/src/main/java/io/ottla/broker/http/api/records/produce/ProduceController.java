@@ -106,7 +106,7 @@ public final class ProduceController {
         .forEach(warning -> Warnings.add(response, warning));
     ProduceJson.countErrors(results, request);
     ProduceJson json = ProduceJson.of(results, listener);
-    if ((query.async() && json.failure() == null) || GuardHeaders.isSuperseded(results)) {
+    if (query.async() && json.failure() == null) {
       response.setStatus(HttpServletResponse.SC_NO_CONTENT);
       return;
     }
