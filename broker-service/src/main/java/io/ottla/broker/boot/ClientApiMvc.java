@@ -68,8 +68,8 @@ class ClientApiMvc implements WebMvcConfigurer {
   @Override
   public void addInterceptors(InterceptorRegistry registry) {
     registry.addInterceptor(crossSite);
-    registry.addInterceptor(options).addPathPatterns(API).addPathPatterns(REGISTRY);
     registry.addInterceptor(new RegistryInterceptor()).addPathPatterns(REGISTRY);
+    registry.addInterceptor(options).addPathPatterns(API).addPathPatterns(REGISTRY);
     registry.addInterceptor(started).addPathPatterns(API).addPathPatterns(REGISTRY);
     registry.addInterceptor(check(QueryParameters::requireDecodable)).addPathPatterns(API).addPathPatterns(REGISTRY);
     registry.addInterceptor(check(Accept::requireJson)).addPathPatterns(API)

@@ -53,7 +53,8 @@ class OptionCheckApiTest {
   @Test
   void everyOperationAcceptsItsDocumentedOptionsAndNamesTheOthers() throws Exception {
     for (Operation operation : ApiServer.document().operations()) {
-      StringBuilder query = new StringBuilder("?unheard=1");
+      boolean strict = StrictOptionsApiTest.deletesOrAdministers(operation);
+      StringBuilder query = new StringBuilder(strict ? "?" : "?unheard=1");
       StringBuilder headers = new StringBuilder(" Record-Unheard:1");
       for (JsonNode parameter : operation.node().path("parameters")) {
         String name = parameter.path("name").asText();
@@ -66,13 +67,18 @@ class OptionCheckApiTest {
       if (operation.node().at("/responses/200/content").has(TailType.SSE)) {
         headers.append(" Accept:").append(TailType.SSE);
       }
-      List<String> expected = new ArrayList<>(List.of("The header 'Record-Unheard'", "The query parameter 'unheard'"));
+      List<String> expected = new ArrayList<>(List.of("The header 'Record-Unheard'"));
+      if (!strict) {
+        expected.add("The query parameter 'unheard'");
+      }
       boolean takesBody = TAKE_UNDOCUMENTED_BODY.contains(operation.id());
-      if (!takesBody && !operation.node().has("requestBody")) {
+      if (!strict && !takesBody && !operation.node().has("requestBody")) {
         expected.add("The request body");
       }
       HttpResponse<String> response = call(operation.method().toUpperCase(Locale.ROOT) + " "
-          + operation.example().replaceAll("[?].*", "") + query + headers, takesBody ? "{  }" : "{\"unheard\":1}");
+          + operation.example().replaceAll("[?].*", "") + query + headers,
+          strict || takesBody ? "{  }" : "{\"unheard\":1}");
+      assertThat(response.body()).as(operation.toString()).doesNotContain("would have no effect");
       assertThat(warnings(response)).as(operation.toString()).filteredOn(text -> text.contains(" has no effect. "))
           .map(text -> text.replaceAll(" has no effect.*", "")).isEqualTo(expected);
     }
@@ -102,8 +108,9 @@ class OptionCheckApiTest {
       POST /transactions Record-Delay:60000               | 'Record-Delay' | field 'delay_ms' in each element of 'records'
       POST /transactions?acks=1                           | 'acks' | This request takes timeout, text_keys, value_schema_id
       POST /v3/clusters/-/topics/orders/records Record-Delay:1 | 'Record-Delay' | Only POST /topics/{topic}/records
-      POST /admin/topics?validate_only=true               | 'validate_only' | field 'validate_only' in the body
-      POST /queues/jobs/seek Idempotency-Key:a            | 'Idempotency-Key' | Only a produce request
+      POST /queues/jobs/ack Idempotency-Key:a             | 'Idempotency-Key' | Only a produce request
+      POST /queues/jobs/seek Product-Id:a                 | 'Product-Id' | Only a produce request
+      DELETE /mode/a?recursive=true                       | 'recursive' | only the value false
       GET /topics/orders/records?ofset=earliest           | 'ofset' | Did you mean 'offset'?
       GET /topics/orders/records?limit=1                  | 'limit' | Did you mean 'max_records'?
       GET /topics/orders/records?maxRecords=1             | 'maxRecords' | Did you mean 'max_records'?
@@ -129,12 +136,15 @@ class OptionCheckApiTest {
   @ValueSource(strings = {"GET /v3/clusters/-/topics?includeAuthorizedOperations=false",
       "GET /v3/clusters/-/topics/orders?include_authorized_operations=false",
       "POST /consumers/g/instances/c/offsets?async=true", "POST /subscriptions/hook/pause",
+      "DELETE /mode?recursive=false",
       "GET /topics/orders/records?offset=earliest&offset=earliest",
       "POST /topics/orders/records?store_headers=X-Idempotency-Key,x-record-id X-Idempotency-Key:a X-Record-Id:1",
       "GET /topics Referer:http://a/ X-Request-Id:1 X-Real-IP:10.0.0.1 Remote-User:a If-None-Match:* X-Product-Id:1",
       "POST /topics/orders/records record-header-a:1 RECORD-KEY:k ce-specversion:1.0 ce-id:1 ce-source:/ ce-type:t"})
   void theOptionsOfHttpAndOfOtherProductsCauseNoWarning(String call) throws Exception {
-    assertThat(warnings(call(call, "{}"))).isEmpty();
+    HttpResponse<String> response = call(call, "{}");
+    assertThat(warnings(response)).isEmpty();
+    assertThat(response.body()).doesNotContain("would have no effect");
   }
 
   @Test
@@ -159,7 +169,7 @@ class OptionCheckApiTest {
   }
 
   @Test
-  void aRequestWithoutOptionsNeedsNoDeclarations() {
+  void aRequestWithoutOptionsNeedsNoDeclarations() throws Exception {
     OptionCheck check = new OptionCheck(() -> {
       throw new AssertionError("the routes were looked up");
     });

@@ -110,6 +110,14 @@ class QueueOptionsApiTest {
     assertThat(warnings(response)).isEmpty();
   }
 
+  @ParameterizedTest
+  @CsvSource(delimiter = '|', quoteCharacter = '`', value = {"one | ``", "1 | {'max_records':3}"})
+  void redriveRejectsALimitThatItWouldNotApply(String limit, String body) throws Exception {
+    HttpResponse<String> response = send("POST", QUEUE + "/redrive?max_records=" + limit, body);
+    assertThat(response.statusCode()).isEqualTo(400);
+    assertThat(response.body()).contains("'max_records' would have no effect");
+  }
+
   @Test
   void redriveTakesItsLimitFromTheQuery() throws Exception {
     json(send("POST", QUEUE + "/reject?reason=bad", "{" + receipts(receive(3)) + "}"));

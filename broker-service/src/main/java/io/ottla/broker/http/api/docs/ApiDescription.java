@@ -51,8 +51,9 @@ import org.springframework.web.method.HandlerMethod;
     examples use names that start with `swagger-`.
 
     Any broker serves any request, and forwards it to a partition's leader if necessary. Errors always have the form \
-    `{"error_code":40401,"message":"Topic orders not found.","outcome":"refused"}`. A `Warning` header names each \
-    option that has no effect. Every path also works with a trailing slash, and `/v3` also as \
+    `{"error_code":40401,"message":"Topic orders not found.","outcome":"refused"}`. A request that deletes or \
+    administers fails with 400 if it has an option that it does not support. For other requests, a `Warning` header \
+    names each option that has no effect. Every path also works with a trailing slash, and `/v3` also as \
     `/kafka/v3`. This document describes the dialect of Confluent's REST proxy; \
     other listeners may use that of Strimzi's bridge or Redpanda's proxy. `/livez` reports whether this broker is \
     alive, and `/readyz` whether it should receive requests.""",

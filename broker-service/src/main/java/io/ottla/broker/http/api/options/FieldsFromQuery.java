@@ -7,7 +7,6 @@ import jakarta.servlet.http.HttpServletRequest;
 import jakarta.servlet.http.HttpServletResponse;
 import java.lang.reflect.Method;
 import java.lang.reflect.RecordComponent;
-import java.util.Map;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 import org.springframework.beans.BeanUtils;
@@ -38,9 +37,9 @@ public final class FieldsFromQuery implements HandlerMethodArgumentResolver {
     if (request.getQueryString() == null) {
       return body;
     }
-    Map<String, Option> options = RouteOptions.of(Objects.requireNonNull(parameter.getMethod())).query();
-    OptionWarnings warnings =
-        new OptionWarnings(Objects.requireNonNull(web.getNativeResponse(HttpServletResponse.class)));
+    RouteOptions route = RouteOptions.of(Objects.requireNonNull(parameter.getMethod()));
+    IgnoredOptions ignored =
+        new IgnoredOptions(route, Objects.requireNonNull(web.getNativeResponse(HttpServletResponse.class)));
     RecordComponent[] fields = parameter.getParameterType().getRecordComponents();
     @Nullable
     Object[] values = new Object[fields.length];
@@ -49,23 +48,23 @@ public final class FieldsFromQuery implements HandlerMethodArgumentResolver {
       accessor.setAccessible(true);
       values[i] = body == null ? null : accessor.invoke(body);
       String name = RouteOptions.fieldName(fields[i]);
-      Option option = options.get(name);
+      Option option = route.query().get(name);
       String text = QueryParameters.text(request, name);
       if (option != null && text != null) {
-        values[i] = merge(name, values[i], option, text, warnings);
+        values[i] = merge(name, values[i], option, text, ignored);
       }
     }
-    warnings.finish();
+    ignored.finish();
     return BeanUtils.instantiateClass(BeanUtils.getResolvableConstructor(parameter.getParameterType()), values);
   }
 
   private static @Nullable Object merge(String name, @Nullable Object inBody, Option option, String text,
-      OptionWarnings warnings) {
+      IgnoredOptions ignored) {
     Object inQuery = option.parse(text);
     if (inQuery == null) {
-      warnings.add(OptionWarnings.PARAMETER, name, option::requirement);
+      ignored.add(IgnoredOptions.PARAMETER, name, option::requirement);
     } else if (inBody != null && !inBody.equals(inQuery)) {
-      warnings.add(OptionWarnings.PARAMETER, name, () -> "The body has another value, which takes precedence.");
+      ignored.add(IgnoredOptions.PARAMETER, name, () -> "The body has another value, which takes precedence.");
     }
     return inBody == null ? inQuery : inBody;
   }

@@ -19,7 +19,7 @@ final class OptionAdvice {
       List.of(List.of("maxrecords", "maxhits", "limit", "max", "pagesize", "count", "maxmessages"),
           List.of("timeout", "wait", "maxwait"), List.of("offset", "from", "start"), List.of("q", "query", "filter"),
           List.of("lease", "visibilitytimeout"), List.of("partition", "partitionid"),
-          List.of("producerseq", "producersequence"));
+          List.of("producerseq", "producersequence"), List.of("dryrun", "validateonly"));
 
   private OptionAdvice() {
   }
@@ -27,7 +27,7 @@ final class OptionAdvice {
   /**
    * Returns a sentence with the right spelling or place of an option, if the route has one that resembles the name.
    *
-   * @param kind the place of the name, as in {@link OptionWarnings}
+   * @param kind the place of the name, as in {@link IgnoredOptions}
    * @param pathParts the parts of the URL's path that replace an option, by the option's name
    */
   static Optional<String> find(String kind, String name, RouteOptions route, Map<String, String> pathParts) {
@@ -36,9 +36,9 @@ final class OptionAdvice {
     }
     Map<String, String> byStem = new LinkedHashMap<>();
     route.query().keySet().forEach(one -> byStem.putIfAbsent(stem(one),
-        kind.equals(OptionWarnings.HEADER) ? "Use the query parameter '" + one + "'." : didYouMean(one)));
+        kind.equals(IgnoredOptions.HEADER) ? "Use the query parameter '" + one + "'." : didYouMean(one)));
     route.headers().forEach(one -> {
-      if (kind.equals(OptionWarnings.HEADER)) {
+      if (kind.equals(IgnoredOptions.HEADER)) {
         byStem.put(stem(one), didYouMean(one));
       } else {
         byStem.putIfAbsent(stem(one), "Use the header '" + one + "'.");

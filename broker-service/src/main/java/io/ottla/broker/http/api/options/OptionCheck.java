@@ -1,11 +1,13 @@
 package io.ottla.broker.http.api.options;
 
+import com.fasterxml.jackson.databind.JsonNode;
 import io.ottla.broker.http.api.Accept;
 import io.ottla.broker.http.api.TailType;
-import io.ottla.broker.http.api.Warnings;
+import io.ottla.common.error.ErrorCode;
 import io.swagger.v3.oas.annotations.Hidden;
 import jakarta.servlet.http.HttpServletRequest;
 import jakarta.servlet.http.HttpServletResponse;
+import java.io.IOException;
 import java.lang.reflect.Method;
 import java.util.Arrays;
 import java.util.Collections;
@@ -20,8 +22,9 @@ import org.springframework.web.servlet.mvc.method.annotation.RequestMappingHandl
 import org.springframework.web.util.UriTemplate;
 
 /**
- * Adds a {@code Warning} header for each query parameter, option header or body that the request's route ignores. It
- * never rejects a request. It runs before the handler, so error responses and streams also have the warnings.
+ * Finds the query parameters, option headers and bodies that a request's route ignores. A route that deletes or
+ * administers rejects such a request (see {@link Strictness}), and the others add a {@code Warning} header. The check
+ * runs before the handler, so a rejected request changes nothing, and errors and streams also have the warnings.
  */
 public final class OptionCheck implements HandlerInterceptor {
   private static final String TOPIC = "/topics/{topic}";
@@ -49,9 +52,10 @@ public final class OptionCheck implements HandlerInterceptor {
   }
 
   @Override
-  public boolean preHandle(HttpServletRequest request, HttpServletResponse response, Object handler) {
+  public boolean preHandle(HttpServletRequest request, HttpServletResponse response, Object handler)
+      throws IOException {
     if (request.getAttribute(HandlerMapping.BEST_MATCHING_PATTERN_ATTRIBUTE) instanceof String path) {
-      check(path, hasBody(request), request, response);
+      check(path, true, request, response);
     }
     return true;
   }
@@ -61,13 +65,17 @@ public final class OptionCheck implements HandlerInterceptor {
    *
    * @param path the route's path as it is declared, such as {@code /topics/{topic}}
    */
-  public void check(String path, HttpServletRequest request, HttpServletResponse response) {
-    check(path, request.getMethod().equals("GET") && hasBody(request), request, response);
+  public void check(String path, HttpServletRequest request, HttpServletResponse response) throws IOException {
+    check(path, request.getMethod().equals("GET"), request, response);
   }
 
-  private void check(String path, boolean hasBody, HttpServletRequest request, HttpServletResponse response) {
+  private void check(String path, boolean checksBody, HttpServletRequest request, HttpServletResponse response)
+      throws IOException {
+    boolean hasBody = checksBody
+        && (request.getContentLengthLong() > EMPTY_JSON_BYTES || request.getHeader("Transfer-Encoding") != null);
+    boolean hasSemicolon = request.getRequestURI().indexOf(';') >= 0;
     boolean hasHeaders = OptionHeaders.mayBePresent(request);
-    if (!hasBody && !hasHeaders && request.getQueryString() == null) {
+    if (!hasBody && !hasHeaders && !hasSemicolon && request.getQueryString() == null) {
       return;
     }
     String method = request.getMethod().equals("HEAD") ? "GET" : request.getMethod();
@@ -75,23 +83,27 @@ public final class OptionCheck implements HandlerInterceptor {
     if (plain == null) {
       return;
     }
+    if (hasSemicolon && plain.isStrict()) {
+      // Spring drops the rest of the segment as a path parameter, which would select another resource.
+      throw ErrorCode.INVALID_REQUEST.exception("A semicolon in the path must be encoded as %3B.");
+    }
     RouteOptions tail = options(method, path + "/"); // see TailsController
     Target target = tail != null && Accept.preferredTail(request, path.contains("{partition}")) != null
         ? new Target(method, path, tail, plain, "It does not apply to a live tail.")
         : new Target(method, path, plain, tail,
             "It applies only to a live tail, which needs Accept: " + TailType.SSE + " or " + TailType.LINES + ".");
-    OptionWarnings warnings = new OptionWarnings(response);
+    IgnoredOptions ignored = new IgnoredOptions(target.options(), response);
     if (hasHeaders) {
-      checkHeaders(target, request, warnings);
+      checkHeaders(target, request, ignored);
     }
     if (request.getQueryString() != null) {
-      request.getParameterMap().forEach((name, values) -> checkParameter(target, name, values, warnings));
+      request.getParameterMap().forEach((name, values) -> checkParameter(target, name, values, ignored));
     }
-    warnings.finish();
-    if (hasBody && !target.options().takesBody()) {
-      Warnings.add(response, "The request body has no effect. " + (target.options().query().isEmpty()
+    ignored.finish();
+    if (hasBody && !target.options().takesBody() && hasContent(request, target.options())) {
+      ignored.addBody(target.options().query().isEmpty()
           ? "This request takes no body."
-          : "Use the query parameters " + String.join(", ", target.options().query().keySet()) + "."));
+          : "Use the query parameters " + String.join(", ", target.options().query().keySet()) + ".");
     }
   }
 
@@ -109,33 +121,38 @@ public final class OptionCheck implements HandlerInterceptor {
     return handler == null ? null : RouteOptions.of(handler);
   }
 
-  private void checkHeaders(Target target, HttpServletRequest request, OptionWarnings warnings) {
+  private void checkHeaders(Target target, HttpServletRequest request, IgnoredOptions ignored) {
     RouteOptions twin = target.twin();
     for (String name : Collections.list(request.getHeaderNames())) {
       if (OptionHeaders.isIgnored(name, target.options(), request)) {
-        warnings.add(OptionWarnings.HEADER, capitalized(name), () -> twin != null && twin.headers().contains(name)
+        Supplier<String> advice = () -> twin != null && twin.headers().contains(name)
             ? target.twinAdvice()
-            : OptionAdvice.find(OptionWarnings.HEADER, name, target.options(), pathParts(target))
-                .orElseGet(() -> OptionHeaders.advice(name, target.options())));
+            : OptionAdvice.find(IgnoredOptions.HEADER, name, target.options(), pathParts(target))
+                .orElseGet(() -> OptionHeaders.advice(name, target.options()));
+        if (OptionHeaders.isSafeguard(name)) {
+          ignored.add(IgnoredOptions.HEADER, capitalized(name), advice);
+        } else {
+          ignored.warn(IgnoredOptions.HEADER, capitalized(name), advice);
+        }
       }
     }
   }
 
-  private void checkParameter(Target target, String name, String[] values, OptionWarnings warnings) {
+  private void checkParameter(Target target, String name, String[] values, IgnoredOptions ignored) {
     RouteOptions options = target.options();
     RouteOptions twin = target.twin();
     Option foreign = options.foreign(name);
     if (options.query().containsKey(name)) {
       if (values.length > 1 && !options.isRepeatable(name) && Arrays.stream(values).distinct().count() > 1) {
-        warnings.add("repeated " + OptionWarnings.PARAMETER, name, () -> "Only the first value counts.");
+        ignored.add("repeated " + IgnoredOptions.PARAMETER, name, () -> "Only the first value counts.");
       }
     } else if (foreign == null) {
-      warnings.add(OptionWarnings.PARAMETER, name, () -> twin != null && twin.query().containsKey(name)
+      ignored.add(IgnoredOptions.PARAMETER, name, () -> twin != null && twin.query().containsKey(name)
           ? target.twinAdvice()
-          : OptionAdvice.find(OptionWarnings.PARAMETER, name, options, pathParts(target))
+          : OptionAdvice.find(IgnoredOptions.PARAMETER, name, options, pathParts(target))
               .orElseGet(() -> OptionAdvice.listParameters(options)));
     } else if (foreign.parse(values[0]) == null) {
-      warnings.add(OptionWarnings.PARAMETER, name,
+      ignored.warn(IgnoredOptions.PARAMETER, name,
           () -> "Ottla supports only the value " + String.join(" or ", foreign.allowed()) + ".");
     }
   }
@@ -151,11 +168,10 @@ public final class OptionCheck implements HandlerInterceptor {
     return parts;
   }
 
-  /** Some clients send every empty body in chunks, but without a type. */
-  private static boolean hasBody(HttpServletRequest request) {
-    long length = request.getContentLengthLong();
-    return length < 0 ? request.getContentType() != null && request.getHeader("Transfer-Encoding") != null
-        : length > EMPTY_JSON_BYTES;
+  /** Only a strict route reads the body to find out. Some clients send every empty body in chunks, without a type. */
+  private static boolean hasContent(HttpServletRequest request, RouteOptions route) throws IOException {
+    return route.isStrict() ? SmallBody.read(request).filter(JsonNode::isEmpty).isEmpty()
+        : request.getContentLengthLong() > 0 || request.getContentType() != null;
   }
 
   /** Restores the usual spelling of a header's name, which the server may have converted to lower case. */

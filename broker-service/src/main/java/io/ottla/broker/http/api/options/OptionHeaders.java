@@ -16,7 +16,10 @@ final class OptionHeaders {
   private static final String EVENT_VERSION = EVENT_PREFIX + "specversion";
   private static final List<String> LAST_EVENT_ID = List.of("Last-Event-ID");
   /** The starts of the options' names, short enough to match most of their misspellings. */
-  private static final String[] STARTS = {"re", "idem", "prod", "expecte", "if-m", "if-n", "last", "del", "ce-"};
+  private static final String[] STARTS =
+      {"re", "idem", "prod", "expecte", "if-m", "if-n", "if-u", "last", "del", "ce-"};
+  private static final List<String> CONDITIONS =
+      List.of("If-Match", "If-None-Match", "If-Unmodified-Since", "Expected-Offset");
 
   private OptionHeaders() {
   }
@@ -53,10 +56,15 @@ final class OptionHeaders {
     if (startsWith(name, 0, EVENT_PREFIX)) {
       return !takesRecordHeaders(route) || request.getHeader(EVENT_VERSION) == null;
     }
-    if (name.equalsIgnoreCase("If-None-Match")) {
-      return !List.of("GET", "HEAD").contains(request.getMethod()); // caches add it to reads
+    if (name.equalsIgnoreCase("If-None-Match") || name.equalsIgnoreCase("If-Unmodified-Since")) {
+      return !List.of("GET", "HEAD").contains(request.getMethod()); // caches add them to reads
     }
     return isOfRecords(name) || isOfProducers(name) || UnknownNames.misspellingOf(name, LAST_EVENT_ID).isPresent();
+  }
+
+  /** Returns whether a client sends the header to make a change conditional, or to make its retry safe. */
+  static boolean isSafeguard(String name) {
+    return startsWith(bare(name), 0, "idempoten") || UnknownNames.misspellingOf(name, CONDITIONS).isPresent();
   }
 
   /** Returns the advice for an ignored header that resembles no option of the route. */
@@ -69,7 +77,10 @@ final class OptionHeaders {
           : "Only POST /topics/{topic}/records and /topics/{topic}/partitions/{partition}/records take the fields of "
               + "records from headers.";
     }
-    return isOfProducers(name) ? "Only a produce request has safe retries and conditions."
+    if (name.equalsIgnoreCase("If-Unmodified-Since")) {
+      return "No request supports this condition. Remove the header.";
+    }
+    return isOfProducers(name) ? "Only a produce request has safe retries and conditions. Remove the header."
         : "Only the tail of a topic or a partition, and the stream of cluster events, can be resumed.";
   }
 

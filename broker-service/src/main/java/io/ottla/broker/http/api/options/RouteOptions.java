@@ -45,9 +45,11 @@ final class RouteOptions {
   private final Set<String> repeatable = new HashSet<>();
   private final Set<String> headers = new TreeSet<>(String.CASE_INSENSITIVE_ORDER);
   private final Map<String, String> fields = new LinkedHashMap<>();
+  private final boolean strict;
   private boolean takesBody;
 
   private RouteOptions(Method handler) {
+    strict = Strictness.appliesTo(handler);
     addAll(handler.getAnnotations());
     for (java.lang.reflect.Parameter argument : handler.getParameters()) {
       RequestParam named = argument.getAnnotation(RequestParam.class);
@@ -93,6 +95,11 @@ final class RouteOptions {
   /** Maps each field of the body to "", or to the name of the array whose elements have the field. */
   Map<String, String> fields() {
     return Collections.unmodifiableMap(fields);
+  }
+
+  /** Returns whether the route rejects a request with an option that it does not apply. */
+  boolean isStrict() {
+    return strict;
   }
 
   boolean takesBody() {

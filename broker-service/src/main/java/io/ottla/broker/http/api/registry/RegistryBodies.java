@@ -32,6 +32,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.UUID;
+import java.util.function.Consumer;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -44,6 +45,10 @@ public final class RegistryBodies {
       "id", "version", "guid", "origin", "subject", "deleted", "ts");
   private static final Set<String> CONFIG_FIELDS = Set.of("compatibility", "compatibilityLevel", "normalize",
       "compatibilityPolicy", "defaultRuleSet", "overrideRuleSet");
+  /** Confluent's clients may send these fields, so a request that changes something accepts them with a warning. */
+  private static final Set<String> CONFLUENT_FIELDS = Set.of("schemaTags", "schemaTagsToAdd", "schemaTagsToRemove",
+      "propagateSchemaTags", "maxId", "aliasForDeks", "provenanceAlgorithm", "validateFields", "validateNewSchemas",
+      "validateRules");
   /** Ignoring one of these would make the registry accept or return other schemas than the client expects. */
   private static final List<String> UNSUPPORTED_CONFIG_FIELDS =
       List.of("alias", "compatibilityGroup", "defaultMetadata", "overrideMetadata");
@@ -59,7 +64,17 @@ public final class RegistryBodies {
     this.bodies = bodies;
   }
 
+  /** Reads a schema to look up or to check. */
   Submission schema(HttpServletRequest request, HttpServletResponse response) throws IOException {
+    return schema(request, body -> warnOfOthers(body, SCHEMA_FIELDS, response));
+  }
+
+  /** Reads a schema to register. */
+  Submission registration(HttpServletRequest request, HttpServletResponse response) throws IOException {
+    return schema(request, body -> rejectOthers(body, SCHEMA_FIELDS, response));
+  }
+
+  private Submission schema(HttpServletRequest request, Consumer<JsonNode> checkFields) throws IOException {
     HeldMemory memory = ApiFilter.memory(request);
     long before = memory.bytes();
     JsonNode body = read(request, ErrorCode.INVALID_REGISTRY_SCHEMA);
@@ -76,7 +91,7 @@ public final class RegistryBodies {
         id > 0 ? id : null, version > 0 ? version : null, guid(body.path("guid")),
         RegistryQuery.flag(request, "force"),
         constant(body, "origin", Submission.Origin.class, ErrorCode.INVALID_REGISTRY_SCHEMA));
-    warnOfOthers(body, SCHEMA_FIELDS, response);
+    checkFields.accept(body);
     memory.hold(before + (memory.bytes() - before) / TREE_TO_TEXT_RATIO);
     return submission;
   }
@@ -102,7 +117,7 @@ public final class RegistryBodies {
     if (config.isEmpty() && !others(body, CONFIG_FIELDS).isEmpty()) {
       throw invalid.exception("The config has none of the fields compatibility, normalize and compatibilityPolicy.");
     }
-    warnOfOthers(body, CONFIG_FIELDS, response);
+    rejectOthers(body, CONFIG_FIELDS, response);
     return config;
   }
 
@@ -112,7 +127,7 @@ public final class RegistryBodies {
     if (mode == null) {
       throw ErrorCode.INVALID_REGISTRY_MODE.exception("The field 'mode' is required.");
     }
-    warnOfOthers(body, Set.of("mode"), response);
+    rejectOthers(body, Set.of("mode"), response);
     return mode;
   }
 
@@ -122,7 +137,7 @@ public final class RegistryBodies {
     if (nextId < 1) {
       throw invalid("The field 'nextId' is required, and must be at least 1.");
     }
-    warnOfOthers(body, Set.of("nextId"), response);
+    rejectOthers(body, Set.of("nextId"), response);
     return nextId;
   }
 
@@ -212,6 +227,15 @@ public final class RegistryBodies {
       throw ErrorCode.RULE_SET_NOT_SUPPORTED.exception("Ottla does not support rule sets. It rejects '" + name
           + "' because clients would not apply the rules, such as encryption.");
     }
+  }
+
+  private static void rejectOthers(JsonNode body, Set<String> known, HttpServletResponse response) {
+    for (String name : others(body, known)) {
+      if (!CONFLUENT_FIELDS.contains(name) && !UNSUPPORTED_CONFIG_FIELDS.contains(name)) {
+        throw UnknownNames.rejected(name, known.stream().sorted().toList(), "Remove it from the body.");
+      }
+    }
+    warnOfOthers(body, known, response);
   }
 
   private static void warnOfOthers(JsonNode body, Set<String> known, HttpServletResponse response) {

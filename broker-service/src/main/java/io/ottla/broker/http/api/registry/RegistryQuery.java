@@ -106,6 +106,12 @@ final class RegistryQuery {
       schema = @Schema(implementation = Boolean.class))
   @interface GlobalScope {}
 
+  /** Declares the parameter with which Confluent's clients also delete the modes of a context's subjects. */
+  @Retention(RetentionPolicy.RUNTIME)
+  @Parameter(name = "recursive", in = ParameterIn.QUERY, hidden = true,
+      schema = @Schema(implementation = String.class, allowableValues = "false"))
+  @interface Recursive {}
+
   static boolean flag(HttpServletRequest request, String name) {
     return Objects.requireNonNullElse(optionalFlag(request, name), false);
   }

@@ -108,6 +108,7 @@ public final class RegistrySettingsController {
 
   @Operation(operationId = "deleteRegistryMode", summary = "Reset the global mode")
   @ApiResponse(responseCode = "200", description = "The previous mode.")
+  @RegistryQuery.Recursive
   @DeleteMapping("/mode")
   RegistryModeBody deleteGlobalMode(RegistryAdmin admin) {
     return new RegistryModeBody(admin.deleteMode(null));
@@ -135,6 +136,7 @@ public final class RegistrySettingsController {
 
   @Operation(operationId = "deleteSubjectMode", summary = "Delete a subject's mode")
   @ApiResponse(responseCode = "200", description = "The previous mode.")
+  @RegistryQuery.Recursive
   @DeleteMapping("/mode/{subject}")
   RegistryModeBody deleteMode(RegistryAdmin admin, @PathVariable String subject) {
     return new RegistryModeBody(admin.deleteMode(subject));

@@ -65,7 +65,7 @@ public final class SubjectsController {
   @PostMapping("/subjects/{subject}/versions")
   RegistryVersion register(SubjectQueries queries, @PathVariable String subject,
       HttpServletRequest request, HttpServletResponse response) throws IOException {
-    Submission submission = bodies.schema(request, response);
+    Submission submission = bodies.registration(request, response);
     RegisteredVersion registered = facade.register(AuthenticationFilter.context(request), subject, submission,
         warning -> Warnings.add(response, warning));
     warnings.of(registered).forEach(warning -> Warnings.add(response, warning));
