@@ -24,7 +24,7 @@ def tail(records: ottla.RecordsApi, consumers: ottla.ConsumersApi) -> None:
     for text in (
         records.tail_partition(TOPIC, "0", offset="earliest", follow=False),
         records.tail_topic(TOPIC, offset="earliest", follow=False),
-        consumers.tail_group("python-tail", TOPIC, offset="earliest", max_records=2),
+        consumers.tail_group("python-tail", TOPIC, commit="auto", offset="earliest", max_records=2),
     ):
         lines = [json.loads(line) for line in text.splitlines() if line]
         expect_both([line["value"] for line in lines if "value" in line])

@@ -241,7 +241,7 @@ class TieredReadIT {
 
   private Stream<CompletableFuture<List<Long>>> startTails(Node broker) {
     return Stream.of("/topics/old/partitions/0/records" + TO_THE_END, "/topics/old/records" + TO_THE_END,
-        "/consumers/tail" + broker.id() + "/records" + TO_THE_END + "&topics=old")
+        "/consumers/tail" + broker.id() + "/records" + TO_THE_END + "&topics=old&commit=auto")
         .map(path -> CompletableFuture.supplyAsync(() -> offsets(get(broker, path, LINES)), THREADS));
   }
 

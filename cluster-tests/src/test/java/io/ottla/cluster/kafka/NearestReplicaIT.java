@@ -158,7 +158,8 @@ class NearestReplicaIT {
     }
     readsFollower("one record", () -> get(records + "/0?format=text&replica=nearest", "*/*"));
     readsFollower("group tail",
-        () -> get("/consumers/tail/records" + query + "&topics=http&follow=false", "application/x-ndjson"));
+        () -> get("/consumers/tail/records" + query + "&topics=http&commit=auto&follow=false",
+            "application/x-ndjson"));
     for (String command : List.of("consume http", "consume http --group polls", "tail http")) {
       readsFollower(command, () -> InProcessCli.run(home, Map.of("OTTLA_SERVER", follower.clientUrl()),
           (command + " --from-beginning --max 1 --replica nearest").split(" ")).out());

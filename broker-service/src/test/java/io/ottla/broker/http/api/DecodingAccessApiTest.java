@@ -96,8 +96,8 @@ class DecodingAccessApiTest {
   }
 
   @ParameterizedTest
-  @ValueSource(strings = {PARTITION + "&follow=false", "/consumers/gb/records?topics=b1&offset=earliest&follow=false",
-      "/ottla/v1/topics/b1/search"})
+  @ValueSource(strings = {PARTITION + "&follow=false",
+      "/consumers/gb/records?topics=b1&commit=auto&offset=earliest&follow=false", "/ottla/v1/topics/b1/search"})
   void aStreamContinuesAfterASchemaThatIsNotPermitted(String path) throws Exception {
     assertDecodesOnlyTheOrder(stream("bob", path));
   }

@@ -179,7 +179,7 @@ class DecodingApiTest extends ConsumerCalls {
   }
 
   @ParameterizedTest
-  @ValueSource(strings = {PARTITION + "?", "/consumers/g/records?topics=orders&max_records=700&"})
+  @ValueSource(strings = {PARTITION + "?", "/consumers/g/records?topics=orders&commit=auto&max_records=700&"})
   void aTailSendsEachRecordOnceAlthoughItsReadNeedsSeveralPages(String path) throws Exception {
     cluster.change(DecodeFixtures.wideSchema("wide", 2));
     makeTyped();

@@ -34,7 +34,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 @Timeout(value = 120, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
 class TailAccessApiTest {
   private static final String TOPIC = "/topics/a-1/records";
-  private static final String GROUP = "/consumers/ga/records?topics=a-1";
+  private static final String GROUP = "/consumers/ga/records?topics=a-1&commit=auto";
 
   private static ClosedServer server;
   private static HttpClient client;
@@ -72,8 +72,8 @@ class TailAccessApiTest {
 
   @ParameterizedTest
   @CsvSource({"'', /topics/a-1/records, 401", "bob, /topics/a-1/records, 403",
-      "bob, /topics/a-1/partitions/0/records, 403", "bob, /consumers/ga/records?topics=b1, 403",
-      "alice, '/consumers/ga/records?topics=a-1,b1', 403"})
+      "bob, /topics/a-1/partitions/0/records, 403", "bob, /consumers/ga/records?topics=b1&commit=auto, 403",
+      "alice, '/consumers/ga/records?topics=a-1,b1&commit=auto', 403"})
   void aTailNeedsReadOnItsTopicsAndGroup(String user, String path, int status) throws Exception {
     try (OpenTail response = open(user, path, TailType.SSE)) {
       assertThat(response.status()).isEqualTo(status);

@@ -38,7 +38,8 @@ class TailApiTest {
   private static final UUID ID = new UUID(1, 1);
   private static final String PARTITION = "/topics/one/partitions/0/records";
   private static final String TOPIC = "/topics/one/records";
-  private static final String GROUP = "/consumers/g/records?topics=one";
+  private static final String GROUP = "/consumers/g/records?topics=one&commit=auto";
+  private static final String MANUAL_GROUP = "/consumers/g/records?topics=one&commit=manual";
 
   private FakeCluster cluster = ApiServer.freshCluster();
 
@@ -160,9 +161,9 @@ class TailApiTest {
       /topics/one/records?keepalive=999                                                       | 400 | 400
       /topics/one/records?format=avro                                                         | 400 | 400
       /consumers/g/records                                                                    | 400 | 400
-      /consumers/g/records?topics=one,                                                        | 400 | 400
+      /consumers/g/records?topics=one,&commit=auto                                            | 400 | 400
       /consumers/g/records?topics=one&commit=no                                               | 400 | 400
-      /consumers/g/records?topics=one,nothing                                                 | 404 | 40401""")
+      /consumers/g/records?topics=one,nothing&commit=auto                                     | 404 | 40401""")
   void anInvalidRequestGetsAnOrdinaryError(String url, int status, int code) throws Exception {
     store("1", "2");
     cluster.logStart = 1;
@@ -321,7 +322,7 @@ class TailApiTest {
   @Test
   void withManualCommitsOnlyTheClientMovesTheGroup() throws Exception {
     store("1", "2", "3");
-    try (OpenTail tail = OpenTail.sse(GROUP + "&offset=earliest&commit=manual&max_records=4")) {
+    try (OpenTail tail = OpenTail.sse(MANUAL_GROUP + "&offset=earliest&max_records=4")) {
       String instance = "/consumers/g/instances/" + tail.until("event: member").split("\"", -1)[3];
       tail.until("\"offset\":2");
       assertThat(ApiServer.post(instance + "/offsets", MediaTypes.V2,
@@ -329,7 +330,7 @@ class TailApiTest {
       store("4");
       assertThat(tail.rest()).containsExactly("data: " + record(3, "4"), "", "event: end", "data: {}", "");
     }
-    assertThat(OpenTail.ndjson(GROUP + "&commit=manual&max_records=1").rest()).containsExactly(record(1, "2"));
+    assertThat(OpenTail.ndjson(MANUAL_GROUP + "&max_records=1").rest()).containsExactly(record(1, "2"));
   }
 
   @Test
@@ -342,5 +343,14 @@ class TailApiTest {
         "{\"event\":\"gap\",\"topic\":\"one\",\"partition\":0,\"from\":1,\"to\":2}", record(2, "3"));
     assertThat(lines.getLast()).startsWith("{\"event\":\"failure\",\"error_code\":422,");
     assertThat(committed()).contains("\"offset\":3");
+  }
+
+  @Test
+  void aGroupsTailWithoutTheCommitParameterIsRejectedAndCommitsNothing() throws Exception {
+    store("1", "2");
+    OpenTail tail = OpenTail.ndjson("/consumers/g/records?topics=one&offset=earliest&follow=false");
+    assertThat(tail.status()).isEqualTo(400);
+    assertThat(tail.rest()).singleElement().asString().contains("commit=auto", "commit=manual");
+    assertThat(ApiServer.get("/consumers/g/offsets").body()).doesNotContain("one");
   }
 }

@@ -28,7 +28,7 @@ class TailFilterApiTest {
   private static final UUID ID = new UUID(1, 1);
   private static final String PARTITION = "/topics/one/partitions/0/records?offset=earliest";
   private static final String TOPIC = "/topics/one/records?offset=earliest";
-  private static final String GROUP = "/consumers/g/records?topics=one&offset=earliest";
+  private static final String GROUP = "/consumers/g/records?topics=one&commit=auto&offset=earliest";
 
   private FakeCluster cluster = ApiServer.freshCluster();
 
@@ -105,7 +105,7 @@ class TailFilterApiTest {
         assertThat(rejected.rest()).singleElement().asString().contains("members with a different filter");
       }
     }
-    String unfiltered = "/consumers/h/records?topics=one";
+    String unfiltered = "/consumers/h/records?topics=one&commit=auto";
     try (OpenTail first = OpenTail.sse(unfiltered)) {
       assertThat(first.status()).isEqualTo(200);
       assertThat(OpenTail.sse(unfiltered + filter("a")).rest()).singleElement().asString()

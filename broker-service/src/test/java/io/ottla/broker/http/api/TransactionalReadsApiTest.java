@@ -131,7 +131,7 @@ class TransactionalReadsApiTest {
   @Test
   void finiteTailsEndAlthoughTheLastOffsetsHaveNoRecords() throws Exception {
     for (String path : List.of(PARTITION + "/records?", "/topics/orders/records?",
-        "/consumers/%s/records?topics=orders&")) {
+        "/consumers/%s/records?topics=orders&commit=auto&")) {
       String query = "offset=earliest&follow=false";
       assertThat(offsets(OpenTail.ndjson(path.formatted("a") + query).rest())).as(path).containsExactly(0L);
       assertThat(offsets(OpenTail.ndjson(path.formatted("b") + query + "&isolation=read_uncommitted").rest())).as(path)

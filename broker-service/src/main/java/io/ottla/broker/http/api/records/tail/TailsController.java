@@ -111,9 +111,10 @@ public final class TailsController {
   @Parameter(name = "offset", in = ParameterIn.QUERY, example = "earliest",
       description = "The start in a partition in which the group has no offset: `earliest` or `latest`.",
       schema = @Schema(implementation = String.class, defaultValue = "latest"))
-  @Parameter(name = "commit", in = ParameterIn.QUERY, description = "`auto` commits the records that were written to "
-      + "the connection. With `manual`, the client commits as the consumer that the `member` event names.",
-      schema = @Schema(implementation = String.class, defaultValue = "auto"))
+  @Parameter(name = "commit", in = ParameterIn.QUERY, required = true, example = "manual",
+      description = "`auto` commits the records that were written to the connection, even if the client never "
+          + "processes them. With `manual`, the client commits as the consumer that the `member` event names.",
+      schema = @Schema(implementation = String.class))
   @TailParameters.Described
   @ReadParameters.Isolated
   @ReadParameters.ReplicaChosen
@@ -139,9 +140,9 @@ public final class TailsController {
       throw ErrorCode.INVALID_GROUP_ID.exception("Group names must not contain control characters.");
     }
     TailParameters query = TailParameters.of(type, request);
-    String offset = choice(request, "offset", "latest", "earliest");
-    boolean autoCommit = choice(request, "commit", "auto", "manual").equals("auto");
+    String offset = offsetReset(request);
     List<String> topics = topics(request);
+    boolean autoCommit = autoCommit(request);
     topics.forEach(topic -> tails.awaitMetadata(request, topic, 0));
     tails.open(topics, group, query, request, response, session -> {
       GroupTail tail = new GroupTail(groups, session, group, query.format().name(), offset, autoCommit);
@@ -150,13 +151,24 @@ public final class TailsController {
     });
   }
 
-  private static String choice(HttpServletRequest request, String name, String absent, String other) {
-    String value = Objects.requireNonNullElse(QueryParameters.text(request, name), absent);
-    if (!value.equals(absent) && !value.equals(other)) {
-      throw ErrorCode.INVALID_QUERY_PARAMETER
-          .exception("Query parameter '" + name + "' must be " + absent + " or " + other + ".");
+  private static String offsetReset(HttpServletRequest request) {
+    String value = Objects.requireNonNullElse(QueryParameters.text(request, "offset"), "latest");
+    if (!value.equals("latest") && !value.equals("earliest")) {
+      throw ErrorCode.INVALID_QUERY_PARAMETER.exception("Query parameter 'offset' must be latest or earliest.");
     }
     return value;
+  }
+
+  /** The parameter has no default: {@code auto} can skip records, and {@code manual} needs a client that commits. */
+  private static boolean autoCommit(HttpServletRequest request) {
+    return switch (QueryParameters.text(request, "commit")) {
+      case "auto" -> true;
+      case "manual" -> false;
+      case null, default -> throw ErrorCode.INVALID_QUERY_PARAMETER.exception("Query parameter 'commit' is required, "
+          + "and must be auto or manual. With commit=auto, the broker commits records as it sends them, so the group "
+          + "skips any records that the client has not processed when it disconnects. With commit=manual, the client "
+          + "commits with POST /consumers/{group}/instances/{name}/offsets, and uncommitted records are sent again.");
+    };
   }
 
   private static List<String> topics(HttpServletRequest request) {
