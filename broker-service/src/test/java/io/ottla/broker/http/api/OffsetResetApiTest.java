@@ -35,10 +35,12 @@ class OffsetResetApiTest extends ConsumerCalls {
   }
 
   @ParameterizedTest
-  @CsvSource(delimiter = '|', quoteCharacter = '`', value = {"``|2|10", "``|1000|10", "``|0|4",
+  @CsvSource(delimiter = '|', quoteCharacter = '`', value = {"``|2|4", "``|1000|10", "``|0|4",
       "'auto.offset.reset':'earliest'|2|4", "'auto.offset.reset':'earliest'|1000|4",
-      "'auto.offset.reset':'by_duration:P36500D'|2|4", "'auto.offset.reset':'by_duration:PT1S'|2|10",
-      "'trimmed.offset.reset':'earliest'|2|4", "'trimmed.offset.reset':'earliest'|1000|10"})
+      "'auto.offset.reset':'by_duration:P36500D'|2|4", "'auto.offset.reset':'by_duration:PT1S'|2|4",
+      "'auto.offset.reset':'latest'|2|4", "'trimmed.offset.reset':'latest'|2|10",
+      "'trimmed.offset.reset':'by_duration:PT1S'|2|10",
+      "'auto.offset.reset':'none','trimmed.offset.reset':'earliest'|2|4", "'trimmed.offset.reset':'earliest'|1000|10"})
   void aResetIsReportedOnce(String settings, long from, long to) throws Exception {
     placeGroupAt(from);
     assign(settings);

@@ -87,7 +87,9 @@ final class ConsumerCreation {
       warnings.add("'fetch.min.bytes' and 'consumer.request.timeout.ms' have no effect in this dialect.");
     }
     String offsetReset = resetPolicy(OFFSET_RESET, defaultReset);
-    return new ConsumerSettings(format(), offsetReset, resetPolicy(TRIMMED_RESET, offsetReset), Math.max(1, minBytes),
+    String trimmedReset =
+        resetPolicy(TRIMMED_RESET, offsetReset.equals(OffsetReset.NONE) ? OffsetReset.NONE : OffsetReset.EARLIEST);
+    return new ConsumerSettings(format(), offsetReset, trimmedReset, Math.max(1, minBytes),
         positive(MAX_RECORDS, Integer.MAX_VALUE), timeoutMs, sessionMs(cluster), autoCommit(),
         UUID.randomUUID().toString(),
         "read_uncommitted".equalsIgnoreCase(isolation) ? Isolation.READ_UNCOMMITTED : Isolation.READ_COMMITTED);

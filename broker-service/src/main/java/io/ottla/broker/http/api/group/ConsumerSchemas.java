@@ -24,7 +24,7 @@ final class ConsumerSchemas {
       @Schema(name = "auto.offset.reset", defaultValue = "latest", description = "Where to start if the group has no "
           + "offset: `earliest`, `latest`, `none`, or `by_duration:PT1H`.") String offsetReset,
       @Schema(name = "trimmed.offset.reset", description = "The policy if the records at the consumer's position were "
-          + "deleted. The default is the value of `auto.offset.reset`.") String trimmedReset,
+          + "deleted. The default is `earliest`, or `none` if `auto.offset.reset` is `none`.") String trimmedReset,
       @Schema(name = "max.poll.records", minimum = "1",
           description = "The maximum number of records that a poll returns.") int maxRecords,
       @Schema(name = "session.timeout.ms", minimum = "1", description = "How long the consumer keeps its partitions "
