@@ -40,18 +40,23 @@ final class Archivist {
         continue;
       }
       pollId = poll.headers().firstValue("Poll-Id").orElse(pollId);
-      // Some polls are dropped as if their writes had failed.
-      if (!poll.body().isEmpty() && (random.nextInt(10) == 0 || !copy(poll.body()))) {
-        post("/instances/" + name + "/positions/committed", "{}", 204);
+      if (poll.body().isEmpty()) {
+        continue;
+      }
+      switch (random.nextInt(20)) {
+        case 0 -> post("/instances/" + name + "/positions/committed", "{}", 204); // abandons the records
+        case 1 -> copy(poll.body(), "no such topic"); // the broker rejects the write, and rewinds the consumer
+        default -> copy(poll.body(), "archive");
       }
     }
   }
 
-  private boolean copy(JsonNode records) throws InterruptedException {
+  /** Retries the write until it has committed or has failed permanently. */
+  private void copy(JsonNode records, String topic) throws InterruptedException {
     Map<Integer, Long> next = new TreeMap<>();
     records.forEach(record -> next.put(record.path("partition").asInt(), record.path("offset").asLong() + 1));
     String body =
-        "{" + Bank.copies(records, "archive") + ",'commit':{'group':'archivists','consumer':'" + name + "','offsets':"
+        "{" + Bank.copies(records, topic) + ",'commit':{'group':'archivists','consumer':'" + name + "','offsets':"
             + next.entrySet().stream()
                 .map(one -> "{'topic':'debits','partition':" + one.getKey() + ",'next_offset':" + one.getValue() + "}")
                 .toList()
@@ -59,9 +64,9 @@ final class Archivist {
     String key = UUID.randomUUID().toString();
     while (true) {
       Bank.Response response = bank.write(body, random, "Idempotency-Key", key);
-      if (response.status() == 200
+      if (response.status() == 200 || response.status() == 422
           || (response.status() == 409 && !TEMPORARY.contains(response.body().path("error_code").asInt()))) {
-        return response.status() == 200;
+        return;
       }
       Bank.backOff(random);
     }

@@ -218,6 +218,25 @@ class SecurityCasesTest {
   }
 
   @Test
+  void aRejectedAtomicWriteRewindsOnlyTheCallersOwnConsumer() throws Exception {
+    server.reset();
+    server.cluster.change(List.of(allow("bob", AclOperation.READ, ResourceType.GROUP, "ga")));
+    ok(server.produce("alice", "a-1"));
+    ok(server.send("alice", "POST", "/consumers/ga", V2, "{\"name\":\"c\",\"auto.offset.reset\":\"earliest\"}"));
+    ok(server.send("alice", "POST", "/consumers/ga/instances/c/subscription", V2, "{\"topics\":[\"a-1\"]}"));
+    String poll = "/consumers/ga/instances/c/records?timeout=0";
+    String write = """
+        {"records":[{"topic":"b1","value":1}],
+         "commit":{"group":"ga","consumer":"c","offsets":[{"topic":"a-1","partition":0,"next_offset":1}]}}""";
+    assertThat(server.get("alice", poll).body()).contains("\"offset\":0");
+
+    refused(server.send("alice", "POST", "/transactions", JSON, write), 403, 40301);
+    assertThat(server.get("alice", poll).body()).contains("\"offset\":0");
+    refused(server.send("bob", "POST", "/transactions", JSON, write), 403, 40301);
+    assertThat(server.get("alice", poll).body()).isEqualTo("[]");
+  }
+
+  @Test
   void deletingRecordsResettingOffsetsAndDeletingAGroupAreAudited() throws Exception {
     server.reset();
     try (AuditLines audit = new AuditLines()) {

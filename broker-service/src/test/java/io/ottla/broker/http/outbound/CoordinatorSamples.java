@@ -96,6 +96,8 @@ record CoordinatorSamples(CoordinatorExchanges exchanges) {
     exchanges.group("share subscribers", new GroupCall.ShareSubscribers(GROUP, "orders"),
         List.of(new ShareMessages.Subscriber(MEMBER, "app", "/127.0.0.1")));
     exchanges.group("rewind", new GroupCall.Rewind(GROUP, MEMBER), true);
+    exchanges.group("rewind-partitions", new GroupCall.Rewind(GROUP, MEMBER, List.of(new TopicPartition("orders", 2))),
+        true);
     exchanges.group("start",
         new GroupCall.StartAt(GROUP, MEMBER, List.of(new GroupCall.Start(part, new Position(50, 4)))), assignment);
   }

@@ -149,8 +149,19 @@ public sealed interface GroupCall<A> {
 
   record Target(TopicPartition partition, Position position) {}
 
-  /** Returns a member to the group's offsets in all its partitions. */
-  record Rewind(String group, String member) implements OfMember<Boolean> {}
+  /**
+   * Returns a member to the group's offsets.
+   *
+   * @param partitions null for all of the member's partitions. A coordinator of 0.4.0 always rewinds all of them
+   */
+  record Rewind(String group, String member,
+      @JsonInclude(JsonInclude.Include.NON_NULL) @Nullable List<TopicPartition> partitions)
+      implements
+        OfMember<Boolean> {
+    public Rewind(String group, String member) {
+      this(group, member, null);
+    }
+  }
 
   /** Sets the start positions that a member's offset reset policy has chosen. */
   record StartAt(String group, String member, List<Start> starts) implements GroupCall<Assignment> {}

@@ -76,7 +76,8 @@ record GroupOperations(GroupCoordinator groups, StateStore<?> store, PollConfirm
       case Committed of -> of.withStarts()
           ? groups.offsets().positions(of.group(), now).map(GroupOperations::commits)
           : groups.offsets().stable(of.group(), of.waitMs(), now).map(found -> found.map(GroupOperations::commits));
-      case GroupCall.Rewind of -> groups.polls().rewind(of.group(), of.member(), now);
+      case GroupCall.Rewind of -> of.partitions() == null ? groups.polls().rewind(of.group(), of.member(), now)
+          : groups.polls().redeliver(of.group(), of.member(), of.partitions());
       case GroupCall.Staging<?> staging ->
           staging.stage(groups, Objects.requireNonNull(transaction, "the transaction has not been verified"), now);
       case GroupCall.EndTransaction end ->

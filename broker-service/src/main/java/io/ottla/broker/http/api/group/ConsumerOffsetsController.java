@@ -190,7 +190,7 @@ public final class ConsumerOffsetsController {
   }
 
   @Operation(operationId = "seekToCommitted", summary = "Seek to the committed offsets", description = "Applies to all "
-      + "of the consumer's partitions. Use it to process records again after an atomic write has failed.")
+      + "of the consumer's partitions. Use it to process the uncommitted records again.")
   @ApiResponse(responseCode = "204", description = "The next poll starts at the group's offsets.")
   @PostMapping("/instances/{instance}/positions/committed")
   @ResponseStatus(HttpStatus.NO_CONTENT)

@@ -8,7 +8,6 @@ import io.ottla.broker.group.core.GroupCoordinator;
 import io.ottla.broker.group.core.OffsetCommit;
 import io.ottla.broker.group.core.TopicPartition;
 import io.ottla.broker.http.api.ApiFilter;
-import io.ottla.broker.http.api.BodyReader;
 import io.ottla.broker.http.api.GuardHeaders;
 import io.ottla.broker.http.api.ProduceRoute;
 import io.ottla.broker.http.api.UnknownNames;
@@ -71,17 +70,16 @@ final class AtomicWriteBody implements AtomicFields {
   }
 
   /**
-   * Reads and parses a request.
+   * Parses a request, and modifies its body.
    *
    * @throws OttlaException if the request is invalid or too large, or BUSY if the memory is not available now
    */
-  public static AtomicWriteCommand read(HttpServletRequest request, HttpServletResponse response, BrokerView cluster,
-      RegistryFacade registry, HttpLimits limits) throws IOException {
+  public static AtomicWriteCommand parse(byte[] body, HttpServletRequest request, HttpServletResponse response,
+      BrokerView cluster, RegistryFacade registry, HttpLimits limits) {
     EnvelopeFormat format = EnvelopeFormat.of(request);
     SchemaOptions schemas = new SchemaOptions(request, response, registry);
     ProduceParameters query = ProduceParameters.of(request, limits);
     String key = GuardHeaders.onlyKey(request);
-    byte[] body = new BodyReader(limits.maxBodyBytes()).readBytes(request);
     ProduceGuard.IdempotencyKey identity =
         key == null ? null : GuardHeaders.identity(key, request, ProduceRoute.ATOMIC_WRITE, null, body);
     HeldMemory memory = ApiFilter.memory(request);

@@ -1,6 +1,8 @@
 package io.ottla.broker.http.api.transaction;
 
+import io.ottla.broker.group.GroupGateway;
 import io.ottla.broker.http.api.ApiFilter;
+import io.ottla.broker.http.api.BodyReader;
 import io.ottla.broker.http.api.GuardHeaders;
 import io.ottla.broker.http.api.JsonBytes;
 import io.ottla.broker.http.api.MediaTypes;
@@ -66,7 +68,8 @@ public final class AtomicWriteController {
   @Operation(operationId = "writeAtomically", summary = "Write to several topics and commit offsets atomically",
       description = """
       Commits all records and offsets of the request in one transaction, or none of them. The records have the fields \
-      and formats of a produce request, and each one names its `topic`.""")
+      and formats of a produce request, and each one names its `topic`. After a permanent error, the consumer \
+      in `commit` receives the uncommitted records of the listed partitions again.""")
   @Parameter(name = "timeout", in = ParameterIn.QUERY,
       description = "The milliseconds after which the transaction is aborted.",
       schema = @Schema(implementation = Integer.class, minimum = "1"))
@@ -98,18 +101,22 @@ public final class AtomicWriteController {
       content = @Content(mediaType = MediaTypes.JSON, schema = @Schema(implementation = AtomicWriteResponse.class)))
   @ApiDoc(errors = {ErrorResponse.WRITE_TARGET_NOT_FOUND, ErrorResponse.WRITE_CONFLICT})
   @PostMapping("/transactions")
-  void write(RequestContext context, HttpServletRequest request, HttpServletResponse response) throws IOException {
+  void write(RequestContext context, GroupGateway groups, HttpServletRequest request, HttpServletResponse response)
+      throws IOException {
     AuthorizedAtomicWrites writes = transactions.forAtomicWrites(context);
     writes.admit();
-    AtomicWriteCommand command = AtomicWriteBody.read(request, response, cluster, registry, limits);
+    byte[] requestBody = new BodyReader(limits.maxBodyBytes()).readBytes(request);
+    ConsumerRewind rewind = new ConsumerRewind(requestBody, limits.maxRecords(), ApiFilter.memory(request));
+    AtomicWriteCommand command;
     AtomicWriteResult result;
     try {
+      command = AtomicWriteBody.parse(requestBody, request, response, cluster, registry, limits);
       result = writes.write(command, ApiFilter.memory(request));
     } catch (OttlaException e) {
       if (e.code().retriable() && HttpError.of(e.code()).status() == HttpServletResponse.SC_CONFLICT) {
         response.setHeader("Retry-After", "1");
       }
-      throw e;
+      throw rewind.after(e, groups);
     }
     DelayWarnings.ofProduce(cluster.image(), command.topics(), command.records(), cluster.recordTimeMs())
         .forEach(warning -> Warnings.add(response, warning));

@@ -137,6 +137,14 @@ final class Member {
     beforeLastPoll.clear();
   }
 
+  /** Discards the positions and unconfirmed poll results in these partitions, also those of an expired session. */
+  void forgetPositions(Set<TopicIdPartition> partitions) {
+    positions.keySet().removeAll(partitions);
+    delivered.keySet().removeAll(partitions);
+    beforeLastPoll.keySet().removeAll(partitions);
+    suspended = suspended == null ? null : suspended.withoutPositions(partitions);
+  }
+
   /** Moves a position for the last poll. The move is undone if the client did not receive that poll's response. */
   void moveByPoll(TopicIdPartition partition, Position from, Position to) {
     Position first = beforeLastPoll.getOrDefault(partition, from);

@@ -8,9 +8,11 @@ import io.ottla.common.error.ErrorCode;
 import io.ottla.common.error.OttlaException;
 import io.ottla.common.id.TopicIdPartition;
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Set;
 import java.util.SortedMap;
 import java.util.SortedSet;
 import java.util.TreeMap;
@@ -168,6 +170,23 @@ public final class MemberPolls {
       ownership.change(group, memberId, joined.seeking(new TreeMap<>()), List.of(), now);
       member.forgetPositions();
       member.renewSession(now.monotonicMs());
+      return true;
+    });
+  }
+
+  /**
+   * Discards the progress of the member's polls in some partitions, so that it receives their uncommitted records
+   * again. Unlike {@link #rewind}, this keeps an uncommitted seek, because the group's offset may be ahead of it, and a
+   * fenced member does not rejoin. Partitions that the member does not own are ignored.
+   */
+  public CoordinatorResult<Boolean> redeliver(String groupId, String memberId, List<TopicPartition> partitions) {
+    return context.execute(() -> {
+      Member member = Ownership.member(context.groupOf(groupId, memberId), memberId);
+      Set<TopicIdPartition> ids = new HashSet<>();
+      partitions.forEach(one -> context.topics().topic(one.topic())
+          .filter(topic -> one.partition() >= 0 && one.partition() < topic.partitions())
+          .ifPresent(topic -> ids.add(new TopicIdPartition(topic.id(), one.partition()))));
+      member.forgetPositions(ids);
       return true;
     });
   }

@@ -2,8 +2,10 @@ package io.ottla.broker.group.core;
 
 import io.ottla.broker.coordinator.core.Now;
 import io.ottla.common.id.TopicIdPartition;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.SortedSet;
 
 /**
@@ -22,7 +24,18 @@ final class MemberSessions {
    * @param offsets a fingerprint of the group's offsets in the owned partitions
    */
   record Expired(SortedSet<TopicIdPartition> owned, long offsets, Map<TopicIdPartition, Position> positions,
-      Map<TopicIdPartition, Position> beforeLastPoll) {}
+      Map<TopicIdPartition, Position> beforeLastPoll) {
+    Expired withoutPositions(Set<TopicIdPartition> partitions) {
+      return new Expired(owned, offsets, without(positions, partitions), without(beforeLastPoll, partitions));
+    }
+
+    private static Map<TopicIdPartition, Position> without(Map<TopicIdPartition, Position> positions,
+        Set<TopicIdPartition> partitions) {
+      Map<TopicIdPartition, Position> kept = new HashMap<>(positions);
+      kept.keySet().removeAll(partitions);
+      return Map.copyOf(kept);
+    }
+  }
 
   MemberSessions(CoordinatorContext context, Ownership ownership) {
     this.context = context;

@@ -335,6 +335,30 @@ class TransactionalOffsetsTest extends KafkaFixture {
   }
 
   @Test
+  void aRedeliveryCoversOnlyTheListedPartitionsAndKeepsASeek() {
+    readTen("a");
+    accepted(coordinator.polls().redeliver(GROUP, "a", List.of(orders(1), orders(99), new TopicPartition("none", 0))));
+    assertThat(position(poll("a"), FIRST)).isEqualTo(at(10));
+
+    accepted(coordinator.polls().redeliver(GROUP, "a", List.of(orders(0))));
+    assertThat(position(poll("a"), FIRST)).isEqualTo(at(0));
+
+    accepted(coordinator.polls().seek(GROUP, "a", Map.of(orders(0), at(3)), now()));
+    poll("a", Map.of(FIRST, 10L));
+    accepted(coordinator.polls().redeliver(GROUP, "a", List.of(orders(0))));
+    assertThat(position(poll("a"), FIRST)).isEqualTo(at(3));
+  }
+
+  @Test
+  void aRedeliveryCoversAnExpiredSessionWithoutRenewingIt() {
+    readTen("a");
+    pass(4_000);
+    accepted(coordinator.polls().redeliver(GROUP, "a", List.of(orders(0))));
+    assertThat(accepted(coordinator.members().describe(GROUP, "a", now())).fenced()).isTrue();
+    assertThat(position(poll("a"), FIRST)).isEqualTo(at(0));
+  }
+
+  @Test
   void aStableReadWaitsOnlyForTheOffsetsThatWerePendingAtItsStart() {
     accepted(stage(null, 1, 10));
     var read = coordinator.offsets().stable(GROUP, 100, now());

@@ -62,7 +62,7 @@ public final class CompactJson {
   }
 
   /** Returns the index of the closing quote, or {@code limit} if there is none before it. Reads no further. */
-  static int endOfString(byte[] body, int quote, int limit) {
+  public static int endOfString(byte[] body, int quote, int limit) {
     int i = ByteScan.escaped(body, quote + 1, limit);
     while (i < limit && body[i] != '"') {
       i = ByteScan.escaped(body, i + (body[i] == '\\' ? 2 : 1), limit);
