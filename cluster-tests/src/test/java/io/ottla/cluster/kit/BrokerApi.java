@@ -205,15 +205,16 @@ public final class BrokerApi {
         () -> endOffset(topic, partition), () -> "");
     long offset = 0;
     while (offset < end) {
-      if (System.nanoTime() > deadline) {
-        throw new AssertionError("reading " + topic + "-" + partition + " at " + base + " stands at " + offset + " of "
-            + end);
-      }
-      if (read(topic, partition, offset, 1_000, READ_BYTES, READ_LIMIT) instanceof Result.Responded(Reply reply)
-          && reply.status() == 200) {
-        Page page = page(reply);
+      Result result = read(topic, partition, offset, 1_000, READ_BYTES, READ_LIMIT);
+      Page page = result instanceof Result.Responded(Reply reply) && reply.status() == 200 ? page(reply) : null;
+      if (page != null && page.next() > offset) {
         records.addAll(page.records());
         offset = page.next();
+      } else if (System.nanoTime() > deadline) {
+        throw new AssertionError("reading " + topic + "-" + partition + " at " + base + " stands at " + offset + " of "
+            + end + "\nlast read: " + Http.text(result) + "\noffsets: "
+            + Http.text(offsets(topic, partition, STATUS_LIMIT)) + "\nreplicas: "
+            + Http.text(http.get(base + "/topics/" + topic + "/partitions/" + partition, "*/*", STATUS_LIMIT)));
       } else {
         Waiting.pause(100);
       }
