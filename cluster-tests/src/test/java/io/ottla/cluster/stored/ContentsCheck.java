@@ -75,8 +75,10 @@ final class ContentsCheck {
   private String summarize(String partition) throws NoSuchAlgorithmException {
     String base = url(cluster) + "/topics/";
     String url = base + partition.replace("/", "/partitions/");
-    boolean compacted = cluster.http().getJson(base + partition.substring(0, partition.indexOf('/')), LIMIT)
-        .at("/configs/cleanup.policy").asText().contains("compact");
+    JsonNode configs =
+        cluster.http().getJson(base + partition.substring(0, partition.indexOf('/')), LIMIT).path("configs");
+    assertThat(configs.path("key.format").asText()).as("the key format of %s", partition).isEqualTo("json");
+    boolean compacted = configs.path("cleanup.policy").asText().contains("compact");
     JsonNode range = cluster.http().getJson(url + "/offsets", LIMIT);
     long start = range.path("beginning_offset").asLong();
     long end = range.path("end_offset").asLong();
