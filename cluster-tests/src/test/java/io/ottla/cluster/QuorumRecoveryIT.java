@@ -93,7 +93,7 @@ class QuorumRecoveryIT {
 
     String newest = newestOf(metadataOf(survivor), cluster.node(101).data(), cluster.node(102).data());
     assertThat(newest).startsWith(cluster.node(102).data().toString());
-    recover(newest, survivor);
+    recover(newest, survivor, "--ignore-running-nodes");
     assertThat(forgotten.awaitStop()).as("a broker that kept running has exited").isTrue();
     assertThat(Files.readString(forgotten.logFile())).contains("event=recovery_epoch_superseded");
     startOthersAndAddVoters(survivor);
@@ -140,8 +140,8 @@ class QuorumRecoveryIT {
         .orElseThrow(() -> new AssertionError(output)).substring("Newest: ".length());
   }
 
-  private void recover(String from, Node controller) {
-    QuorumRecoveries.recover(from, controller);
+  private void recover(String from, Node controller, String... options) {
+    QuorumRecoveries.recover(from, controller, options);
     controller.start();
     cluster.awaitReady(controller);
   }

@@ -40,6 +40,9 @@ final class RecoverCommand extends BaseCommand implements Callable<Integer> {
   @Option(names = "--ignore-newer-copies",
       description = "Recover even if a broker or a running controller has newer metadata than --from.")
   private boolean ignoreNewerCopies;
+  @Option(names = "--ignore-running-nodes",
+      description = "Recover even if a node's address still accepts connections.")
+  private boolean ignoreRunningNodes;
   @Option(names = "--finish",
       description = "End the recovery, and resume retention, compaction, balancing and subscriptions.")
   private boolean finish;
@@ -50,7 +53,7 @@ final class RecoverCommand extends BaseCommand implements Callable<Integer> {
   public Integer call() throws InterruptedException {
     if (finish) {
       reject("cannot be combined with --finish", "--from", "--to", "--node-id", "--i-accept-loss",
-          "--ignore-newer-copies");
+          "--ignore-newer-copies", "--ignore-running-nodes");
       return finish();
     }
     if (from == null) {
@@ -70,9 +73,11 @@ final class RecoverCommand extends BaseCommand implements Callable<Integer> {
     }
     if (ignoreNewerCopies) {
       arguments.add("--ignore-newer-copies");
-    } else {
-      runningControllers().forEach(one -> arguments.addAll(List.of("--running", one)));
     }
+    if (ignoreRunningNodes) {
+      arguments.add("--ignore-running-nodes");
+    }
+    runningControllers().forEach(one -> arguments.addAll(List.of("--running", one)));
     return OfflineTool.run(context(), arguments);
   }
 

@@ -42,20 +42,23 @@ public final class RecoveryTool {
   private final PrintStream out;
   private final PrintStream err;
   private final long nowSeconds;
+  private final NodeProbe probe;
 
   /** A controller that has responded to the CLI, which passes it as {@code --running NODE,INDEX,CLUSTER}. */
   private record Running(String nodeId, long commitIndex, String clusterId) {}
 
-  RecoveryTool(PrintStream out, PrintStream err, long nowSeconds) {
+  RecoveryTool(PrintStream out, PrintStream err, long nowSeconds, NodeProbe probe) {
     this.out = out;
     this.err = err;
     this.nowSeconds = nowSeconds;
+    this.probe = probe;
   }
 
   public static void main(String[] arguments) {
     // The log recovery would report repairs that it makes only in memory.
     LoggingSystem.get(RecoveryTool.class.getClassLoader()).setLogLevel(LoggingSystem.ROOT_LOGGER_NAME, LogLevel.OFF);
-    System.exit(new RecoveryTool(System.out, System.err, Instant.now().getEpochSecond()).run(List.of(arguments)));
+    System.exit(new RecoveryTool(System.out, System.err, Instant.now().getEpochSecond(), NodeProbe.overTcp())
+        .run(List.of(arguments)));
   }
 
   int run(List<String> arguments) {
@@ -76,7 +79,7 @@ public final class RecoveryTool {
 
   private int usage() {
     err.println("usage: quorum inspect DIR... | quorum recover --from DIR [--to DIR --node-id ID] [--i-accept-loss]"
-        + " [--ignore-newer-copies]");
+        + " [--ignore-newer-copies] [--ignore-running-nodes]");
     return USAGE;
   }
 
@@ -206,6 +209,7 @@ public final class RecoveryTool {
     List<Running> running = takeRunning(rest);
     boolean accepted = rest.remove("--i-accept-loss");
     boolean ignoreNewer = rest.remove("--ignore-newer-copies");
+    boolean ignoreRunning = rest.remove("--ignore-running-nodes");
     if (from == null || !rest.isEmpty() || (to == null) != (nodeId == null)
         || (nodeId != null && !nodeId.matches("[0-9]{1,9}"))) {
       return usage();
@@ -218,11 +222,12 @@ public final class RecoveryTool {
       return USAGE;
     }
     RecoveryTarget target = RecoveryTarget.of(source, to == null ? source.path() : Path.of(to), voter);
-    Optional<String> newer = ignoreNewer ? Optional.empty() : newerController(source, running);
-    if (accepted && newer.isPresent()) {
-      throw new RecoveryException(Kind.CONFLICT, newer.get());
+    Optional<String> obstacle = (ignoreRunning ? Optional.<String>empty() : runningNodes(source, running))
+        .or(() -> ignoreNewer ? Optional.empty() : newerController(source, running));
+    if (accepted && obstacle.isPresent()) {
+      throw new RecoveryException(Kind.CONFLICT, obstacle.get());
     }
-    newer.ifPresent(message -> err.println("Warning: " + message + "."));
+    obstacle.ifPresent(message -> err.println("Warning: " + message + "."));
     recover(source, target, accepted, ignoreNewer);
     return 0;
   }
@@ -236,7 +241,19 @@ public final class RecoveryTool {
     return running;
   }
 
-  /** The recovered controller would replace the quorum of a running controller, even if that quorum is healthy. */
+  /** The recovered controller would replace the quorum of the running nodes, even if that quorum is healthy. */
+  private Optional<String> runningNodes(MetadataCopy source, List<Running> running) {
+    Map<String, String> nodes = new LinkedHashMap<>();
+    probe.running(source).forEach(node -> nodes.put(node.name(), " at " + node.host() + ":" + node.port()));
+    running.stream().filter(one -> one.clusterId().equals(source.clusterId()))
+        .forEach(one -> nodes.putIfAbsent("controller " + one.nodeId(), ""));
+    List<String> names = nodes.entrySet().stream().map(node -> node.getKey() + node.getValue()).toList();
+    return names.isEmpty() ? Optional.empty()
+        : Optional.of("these nodes still respond: " + String.join(", ", names) + ". If `ottla quorum status` shows a "
+            + "leader, the quorum needs no recovery. Otherwise, stop all nodes, and repeat the command. If a node "
+            + "cannot be stopped, or another program has its address, add --ignore-running-nodes");
+  }
+
   private static Optional<String> newerController(MetadataCopy source, List<Running> running) {
     return running.stream()
         .filter(one -> one.clusterId().equals(source.clusterId()) && one.commitIndex() > source.image().index())

@@ -11,6 +11,7 @@ import io.ottla.controller.raft.HardState;
 import io.ottla.controller.raft.LogEntry;
 import io.ottla.controller.raft.RaftIdentity;
 import io.ottla.controller.raft.SnapshotId;
+import io.ottla.controller.raft.VoterSet;
 import io.ottla.controller.storage.RecoveryException.Kind;
 import java.io.BufferedInputStream;
 import java.io.IOException;
@@ -107,7 +108,7 @@ public final class MetadataCopies {
     requireStopped(path.toAbsolutePath().resolveSibling(""));
     try (InputStream in = new BufferedInputStream(Files.newInputStream(path))) {
       ImageFile file = ImageFile.read(in);
-      return new MetadataCopy(path, file.clusterId(), null, file.image(), null);
+      return new MetadataCopy(path, file.clusterId(), null, file.image(), List.of(), null);
     }
   }
 
@@ -126,7 +127,7 @@ public final class MetadataCopies {
     String clusterId = identity.clusterId();
     int nodeId = identity.self().nodeId();
     try {
-      return new MetadataCopy(path, clusterId, nodeId, replay(new ScratchDirectory(files), clusterId), null);
+      return replay(path, new ScratchDirectory(files), identity);
     } catch (StorageCorruptionException e) {
       Directory directory = new ScratchDirectory(files);
       try (FileSnapshotStore snapshots = new FileSnapshotStore(directory, clusterId,
@@ -134,23 +135,31 @@ public final class MetadataCopies {
         if (snapshots.newest().isEmpty()) {
           throw e;
         }
-        return new MetadataCopy(path, clusterId, nodeId, newestImage(snapshots), e.problem());
+        return new MetadataCopy(path, clusterId, nodeId, newestImage(snapshots),
+            voters(snapshots, identity).voters(), e.problem());
       }
     }
   }
 
-  private static MetadataImage replay(Directory directory, String clusterId) throws IOException {
+  private static MetadataCopy replay(Path path, Directory directory, RaftIdentity identity) throws IOException {
+    String clusterId = identity.clusterId();
     try (JointRecovery.Recovered files = JointRecovery.open(directory, RecoveredFiles.UNUSED_SEGMENT_BYTES, clusterId,
         ANY_TERM)) {
       MetadataImage image = newestImage(files.snapshots());
+      VoterSet voters = voters(files.snapshots(), identity);
       while (image.index() < files.log().lastIndex()) {
         for (LogEntry entry : files.log().read(image.index() + 1, READ_ENTRIES, READ_BYTES)) {
           image = MetadataDelta.apply(image, entry.index(), entry.term(),
               entry.type() == EntryType.DATA ? MetadataJson.decode(entry.payload()) : List.of());
+          voters = entry.type() == EntryType.VOTER_SET ? VoterSet.decode(entry.payload()) : voters;
         }
       }
-      return image;
+      return new MetadataCopy(path, clusterId, identity.self().nodeId(), image, voters.voters(), null);
     }
+  }
+
+  private static VoterSet voters(FileSnapshotStore snapshots, RaftIdentity identity) {
+    return snapshots.newest().map(snapshot -> snapshot.voters()).orElse(identity.voters());
   }
 
   private static MetadataImage newestImage(FileSnapshotStore snapshots) throws IOException {

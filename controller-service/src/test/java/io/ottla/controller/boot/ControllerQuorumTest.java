@@ -227,7 +227,7 @@ final class ControllerQuorumTest {
     addBroker(survivor);
     createTopic(survivor, "orders");
     List.of(1, 2, 3).forEach(this::stop);
-    assertThat(new RecoveryTool(System.out, System.err, 1_800_000_000).run(
+    assertThat(new RecoveryTool(System.out, System.err, 1_800_000_000, new NodeProbe(_ -> false)).run(
         List.of("recover", "--from", config(survivor).metadataDir().toString(), "--i-accept-loss"))).isZero();
     start(survivor);
     awaitLeader();

@@ -26,6 +26,8 @@ import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.io.PrintStream;
+import java.net.InetAddress;
+import java.net.ServerSocket;
 import java.nio.channels.FileChannel;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -35,6 +37,7 @@ import java.util.Arrays;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.UUID;
 import java.util.stream.Stream;
@@ -44,9 +47,12 @@ import org.junit.jupiter.api.io.TempDir;
 class RecoveryToolTest {
   private static final long NOW_SECONDS = 1_800_000_000;
   private static final String ACCEPT = "--i-accept-loss";
+  private static final String IGNORE_RUNNING = "--ignore-running-nodes";
 
   @TempDir
   Path root;
+
+  private Set<String> respondingHosts = Set.of();
 
   private record Outcome(int exitCode, String out, String err) {}
 
@@ -98,10 +104,11 @@ class RecoveryToolTest {
     return root.resolve("broker");
   }
 
-  private static Outcome run(Object... arguments) {
+  private Outcome run(Object... arguments) {
     var out = new ByteArrayOutputStream();
     var err = new ByteArrayOutputStream();
-    int exitCode = new RecoveryTool(new PrintStream(out, true, UTF_8), new PrintStream(err, true, UTF_8), NOW_SECONDS)
+    int exitCode = new RecoveryTool(new PrintStream(out, true, UTF_8), new PrintStream(err, true, UTF_8), NOW_SECONDS,
+        new NodeProbe(node -> respondingHosts.contains(node.host())))
         .run(Arrays.stream(arguments).map(String::valueOf).toList());
     return new Outcome(exitCode, out.toString(UTF_8), err.toString(UTF_8));
   }
@@ -261,22 +268,61 @@ class RecoveryToolTest {
   }
 
   @Test
-  void aRunningControllerWithNewerMetadataPreventsTheRecoveryWithoutTheOption() throws IOException {
+  void aNodeOfTheCopyThatRespondsPreventsTheRecovery() throws IOException {
     Path directory = controller("c", 1, 1);
-    assertThat(runUnchanged(4, "recover", "--from", directory, ACCEPT, "--running", "2,3,c", "--running", "3,9,c")
-        .err()).contains("controller 3 is running", "(index 9)", "(index 2)", "--ignore-newer-copies");
-    assertThat(runUnchanged(0, "recover", "--from", directory, "--running", "2,3,c").err())
-        .contains("Warning: controller 2 is running");
-    assertThat(run("recover", "--from", directory, ACCEPT, "--running", "2,3,c", "--ignore-newer-copies").exitCode())
-        .isZero();
+    Path broker = broker("c", 1);
+    respondingHosts = Set.of("old", "broker");
+    assertThat(runUnchanged(4, "recover", "--from", directory, ACCEPT, "--ignore-newer-copies").err())
+        .contains("controller 1 at old:1, broker 101 at broker:1.", IGNORE_RUNNING);
+    assertThat(runUnchanged(4, "recover", "--from", broker, "--to", root.resolve("new"), "--node-id", 2, ACCEPT).err())
+        .contains("respond: broker 101 at broker:1.");
+    assertThat(runUnchanged(0, "recover", "--from", directory).err()).contains("Warning: these nodes still respond");
+    assertThat(run("recover", "--from", directory, ACCEPT, IGNORE_RUNNING).exitCode()).isZero();
     assertRecovered(directory, 1, 1);
   }
 
   @Test
-  void aRunningControllerWithoutNewerMetadataOfTheClusterDoesNotPreventTheRecovery() {
+  void theProbeConnectsToTheNewestVotersOfTheLog() throws IOException {
+    Path directory = root.resolve("metadata");
+    ReplicaKey self = new ReplicaKey(1, new UUID(1, 1));
+    try (ServerSocket former = listen(); ServerSocket added = listen()) {
+      try (ControllerDirectory disk = open(directory, 1)) {
+        disk.storeFormed(
+            new RaftIdentity("c", self, new VoterSet(List.of(new Voter(self, "127.0.0.1", former.getLocalPort())))));
+        disk.quorumState().store(new HardState(1, null));
+        Voter next = new Voter(new ReplicaKey(2, new UUID(1, 2)), "127.0.0.1", added.getLocalPort());
+        disk.openLog().append(List.of(new LogEntry(1, 1, EntryType.VOTER_SET, new VoterSet(List.of(next)).encode())));
+        disk.openLog().flush();
+      }
+      assertThat(NodeProbe.overTcp().running(MetadataCopies.read(directory)))
+          .containsExactly(new NodeProbe.Node("controller 2", "127.0.0.1", added.getLocalPort()));
+    }
+    assertThat(NodeProbe.overTcp().running(MetadataCopies.read(directory))).isEmpty();
+  }
+
+  private static ServerSocket listen() throws IOException {
+    return new ServerSocket(0, 1, InetAddress.ofLiteral("127.0.0.1"));
+  }
+
+  @Test
+  void aRunningControllerWithNewerMetadataPreventsTheRecoveryWithoutBothOptions() throws IOException {
     Path directory = controller("c", 1, 1);
-    assertThat(run("recover", "--from", directory, ACCEPT, "--running", "2,2,c", "--running", "3,9,other").exitCode())
-        .isZero();
+    assertThat(runUnchanged(4, "recover", "--from", directory, ACCEPT, IGNORE_RUNNING, "--running", "2,3,c",
+        "--running", "3,9,c").err())
+        .contains("controller 3 is running", "(index 9)", "(index 2)", "--ignore-newer-copies");
+    assertThat(runUnchanged(0, "recover", "--from", directory, IGNORE_RUNNING, "--running", "2,3,c").err())
+        .contains("Warning: controller 2 is running");
+    assertThat(run("recover", "--from", directory, ACCEPT, IGNORE_RUNNING, "--running", "2,3,c",
+        "--ignore-newer-copies").exitCode()).isZero();
+    assertRecovered(directory, 1, 1);
+  }
+
+  @Test
+  void aRunningControllerPreventsOnlyTheRecoveryOfItsOwnCluster() throws IOException {
+    Path directory = controller("c", 1, 1);
+    assertThat(runUnchanged(4, "recover", "--from", directory, ACCEPT, "--running", "2,2,c").err())
+        .contains("respond: controller 2.");
+    assertThat(run("recover", "--from", directory, ACCEPT, "--running", "3,9,other").exitCode()).isZero();
     assertRecovered(directory, 1, 1);
   }
 
