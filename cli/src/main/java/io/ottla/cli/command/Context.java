@@ -17,6 +17,7 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.Optional;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -108,13 +109,16 @@ public record Context(Console console, Path home, String java, Map<String, Strin
 
   /** Returns the default data directory of {@code up}. */
   public Path defaultClusterDirectory() {
-    String chosen = environment.get("OTTLA_DATA_DIR");
-    return chosen == null ? installation().state().resolve("cluster") : Path.of(chosen);
+    return namedDataDirectory().orElseGet(() -> installation().state().resolve("cluster"));
   }
 
   /** Returns the default data directory of {@code dev}. */
   public Path defaultDevDirectory() {
-    String chosen = environment.get("OTTLA_DATA_DIR");
-    return chosen == null ? installation().state().resolve("dev") : Path.of(chosen);
+    return namedDataDirectory().orElseGet(() -> installation().state().resolve("dev"));
+  }
+
+  /** Returns the directory in {@code OTTLA_DATA_DIR}, if that is set. */
+  Optional<Path> namedDataDirectory() {
+    return Optional.ofNullable(environment.get("OTTLA_DATA_DIR")).filter(text -> !text.isBlank()).map(Path::of);
   }
 }

@@ -7,6 +7,8 @@ import io.ottla.cli.client.HttpTransport;
 import io.ottla.cli.local.LocalCluster;
 import io.ottla.cli.local.NodeSpec;
 import io.ottla.cli.local.RunningSettings;
+import io.ottla.cli.terminal.CommandFailure;
+import io.ottla.cli.terminal.ExitCode;
 import io.ottla.formats.security.NodeSecret;
 import java.net.URI;
 import java.nio.file.Path;
@@ -19,7 +21,7 @@ import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
-/** Selects the brokers to connect to: {@code --server}, then {@code OTTLA_SERVER}, then the running local cluster. */
+/** Selects the brokers to connect to: {@code --server}, then {@code OTTLA_SERVER}, then the local cluster. */
 public final class ServerOptions {
   private static final URI FALLBACK = URI.create("http://127.0.0.1:8081");
 
@@ -102,12 +104,12 @@ public final class ServerOptions {
         : new ControllerOptions().urls(context);
   }
 
-  /** Returns the local cluster to use, or empty if a server is specified or no local cluster is running. */
+  /** Returns the local cluster to use, or empty if a server is specified or no local cluster is named or running. */
   private Optional<LocalCluster> local(Context context) {
     if (!servers.isEmpty() || (dataDirectory == null && context.environment().containsKey("OTTLA_SERVER")))
       return Optional.empty();
-    return dataDirectory == null ? context.localClusters(null).filter(LocalCluster::isRunning).findFirst()
-        : Optional.of(context.localCluster(dataDirectory));
+    return Optional.ofNullable(dataDirectory).or(context::namedDataDirectory).map(context::localCluster)
+        .or(() -> context.localClusters(null).filter(LocalCluster::isRunning).findFirst());
   }
 
   private List<URI> urls(Context context) {
@@ -121,6 +123,12 @@ public final class ServerOptions {
 
   /** Returns the client URLs of the brokers, running brokers first. */
   private static List<URI> brokersOf(LocalCluster cluster) {
+    if (!cluster.isRunning()) {
+      // Another cluster may be listening on the same ports.
+      throw new CommandFailure(ExitCode.UNREACHABLE,
+          "the local cluster in " + cluster.directory().root() + " is not running",
+          "start it with `ottla up` or `ottla dev`, or specify a broker with `--server URL`");
+    }
     return cluster.spec().brokers().stream().sorted(Comparator.comparing(cluster.stopped()::contains))
         .map(node -> URI.create(new RunningSettings(cluster, node).clientUrl())).toList();
   }

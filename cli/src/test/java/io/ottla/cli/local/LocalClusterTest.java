@@ -142,6 +142,18 @@ class LocalClusterTest {
   }
 
   @Test
+  void aCommandForAStoppedClusterContactsNoOtherCluster() {
+    Cli cli = new Cli(root).environment(Map.of("OTTLA_DATA_DIR", root.toString()));
+    for (Outcome outcome : List.of(cli.run("topics", "list"),
+        new Cli(root).run("topics", "list", "--data-dir", root.toString()))) {
+      assertThat(outcome.exitCode()).isEqualTo(ExitCode.UNREACHABLE);
+      assertThat(outcome.err()).contains("the local cluster in " + root + " is not running");
+    }
+    assertThat(new Cli(root).environment(Map.of("OTTLA_DATA_DIR", root.resolve("absent").toString()))
+        .run("topics", "list").exitCode()).isEqualTo(ExitCode.NOT_FOUND);
+  }
+
+  @Test
   void statusShowsWhatRuns() throws Exception {
     startAll();
     ProcessHandle victim = cluster.process(cluster.spec().node(102).orElseThrow()).running().orElseThrow();
