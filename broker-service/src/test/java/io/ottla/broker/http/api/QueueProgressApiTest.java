@@ -114,11 +114,17 @@ class QueueProgressApiTest {
   }
 
   @Test
-  void aTimeThatLooksLikeAnOffsetIsReported() throws Exception {
-    assertThat(warnings(send("PUT", QUEUE, SETTINGS + ",'start':2}"))).contains("'start' is a time");
-    for (String to : List.of("2", "'2'", "5000000")) {
-      assertThat(warnings(send("POST", QUEUE + "/seek", "{'to':" + to + "}"))).contains("'to' is a time", "1970-01-");
+  void aTimeThatLooksLikeAnOffsetIsRejected() throws Exception {
+    append(cluster, 3);
+    assertThat(outcome(send("PUT", QUEUE, SETTINGS + ",'start':2}"))).isEqualTo("422/422");
+    assertThat(outcome(send("PUT", QUEUE, SETTINGS + ",'start':'latest'}"))).isEqualTo("201");
+    assertThat(outcome(send("PUT", QUEUE, SETTINGS + ",'start':2}"))).as("has no effect").isEqualTo("200");
+    for (String to : List.of("2", "'2'", "5000000", "99999999999")) {
+      HttpResponse<String> response = send("POST", QUEUE + "/seek", "{'to':" + to + "}");
+      assertThat(outcome(response)).isEqualTo("422/422");
+      assertThat(response.body()).contains("'to' is a time", "'positions'");
     }
+    assertThat(receive(3)).isEmpty();
     for (String to : List.of("0", "1700000000000", "'earliest'")) {
       assertThat(warnings(send("POST", QUEUE + "/seek", "{'to':" + to + "}"))).isEmpty();
     }

@@ -34,7 +34,6 @@ import java.util.function.Supplier;
 import java.util.function.UnaryOperator;
 import java.util.stream.Gatherers;
 import java.util.stream.IntStream;
-import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /** Operations on the definitions of queues and subscriptions. Methods block. */
@@ -179,6 +178,9 @@ public final class QueueAdmin {
     QueueDefinition stored = change(AlterQueueRequest.Action.PUT, () -> {
       QueueDefinition current = QueueNames.replaced(cluster.image(), name, topic, shareGroup);
       replaced.set(current);
+      if (current == null && start instanceof QueueStart.AtTime time) {
+        time.requirePlausible("start");
+      }
       QueueDefinition next =
           current == null ? create(name, topic, start, settings, push) : replace(current, settings, push);
       if (current == null && shareGroup) {
@@ -189,10 +191,7 @@ public final class QueueAdmin {
     });
     return new Put(replaced.get(),
         withStatus(new AuthorizedQueues.Found(stored, topicName), shared.clock().millis() + STATUS_WAIT_MS),
-        Stream
-            .concat(replaced.get() == null && start instanceof QueueStart.AtTime time ? time.warnings("start").stream()
-                : Stream.<String>empty(), QueueWarnings.of(stored, cluster.image()).stream())
-            .toList());
+        QueueWarnings.of(stored, cluster.image()));
   }
 
   private TopicImage validate(String name, String topicName, QueueSettings settings, @Nullable PushSettings push) {
@@ -291,7 +290,10 @@ public final class QueueAdmin {
 
   /** Repositions a queue, and returns warnings. */
   public List<String> seek(QueueKind kind, String name, QueueStart to) {
-    List<String> warnings = new ArrayList<>(to instanceof QueueStart.AtTime time ? time.warnings("to") : List.of());
+    if (to instanceof QueueStart.AtTime time) {
+      time.requirePlausible("to");
+    }
+    List<String> warnings = new ArrayList<>();
     AuthorizedQueues.Found found = queues.readable(kind, name);
     cluster.requireLatest();
     int partitions = cluster.topic(found.queue().topicId()).partitions().size();

@@ -1,5 +1,6 @@
 package io.ottla.broker.queue;
 
+import io.ottla.common.error.ErrorCode;
 import io.ottla.common.metadata.queue.QueueDefinition;
 import java.time.Instant;
 import java.util.List;
@@ -16,12 +17,13 @@ public sealed interface QueueStart {
     /** A smaller number is more likely an offset than a time, because this one is in 1973. */
     private static final long PLAUSIBLE_FROM_MS = 100_000_000_000L;
 
-    /** Returns a warning if the number was probably meant as an offset. Zero has the same effect as either. */
-    List<String> warnings(String field) {
-      return timestampMs <= 0 || timestampMs >= PLAUSIBLE_FROM_MS ? List.of()
-          : List.of("'" + field + "' is a time in milliseconds since 1970, so " + timestampMs + " means "
-              + Instant.ofEpochMilli(timestampMs) + ", and all later records are delivered. To set offsets, seek with "
-              + "'positions'.");
+    /** Rejects a number that was probably meant as an offset. Zero has the same effect as either. */
+    void requirePlausible(String field) {
+      if (timestampMs > 0 && timestampMs < PLAUSIBLE_FROM_MS) {
+        throw ErrorCode.INCOMPLETE_REQUEST.exception("'" + field + "' is a time in milliseconds since 1970, so "
+            + timestampMs + " means " + Instant.ofEpochMilli(timestampMs) + ". To set offsets, seek with 'positions'. "
+            + "To deliver all records, specify earliest.");
+      }
     }
   }
 
