@@ -323,6 +323,17 @@ class BackupQueuesTest {
     }
 
     @Test
+    void settingsThatOnlyARestoreMayHaveAreRestoredWithoutACheckpoint() {
+      SERVER.stubFor(put("/queues/q").withRequestBody(containing("earliest"))
+          .willReturn(jsonResponse("{\"error_code\":400,\"message\":\"The filter is malformed.\"}", 400)));
+      SERVER.stubFor(post("/queues/q/checkpoint").willReturn(okJson("{\"accepted\":0}")));
+      restore(ExitCode.OK);
+      assertThat(changes()).containsSubsequence("PUT /queues/q", "PUT /queues/q", "POST /queues/q/checkpoint");
+      SERVER.verify(postRequestedFor(urlPathEqualTo("/queues/q/checkpoint"))
+          .withRequestBody(containing("\"next_offsets\":[1,0]")));
+    }
+
+    @Test
     void positionsAreTranslatedAndASubscriptionIsPausedBeforeItIsMoved() {
       pauseTopics();
       Outcome outcome = restore(ExitCode.OK);

@@ -27,6 +27,7 @@ import java.util.stream.IntStream;
 final class QueueRestore {
   private static final int CREATED = 201;
   private static final int NAME_IN_USE_CODE = 40_902;
+  private static final List<Integer> INVALID_SETTINGS_CODES = List.of(400, 422);
 
   private final Console console;
   private final ClusterClient client;
@@ -121,7 +122,12 @@ final class QueueRestore {
     // With any other start position, such a queue could deliver records while it must not.
     boolean mustWait = queue.isPausedQueue() || !queue.headerNames().isEmpty();
     boolean restoring = queue.checkpoint().isPresent() || hasLetters || mustWait;
-    JsonNode created = created(queue, put(queue, restoring ? "restore" : push ? "latest" : "earliest"));
+    Reply reply = put(queue, restoring ? "restore" : push ? "latest" : "earliest");
+    if (!restoring && INVALID_SETTINGS_CODES.contains(reply.errorCode())) {
+      restoring = true; // brokers accept some stored settings only in a restore
+      reply = put(queue, "restore");
+    }
+    JsonNode created = created(queue, reply);
     try {
       if (push || queue.isPausedQueue()) {
         ClusterClient.checked(client.write("POST", queue.address().path("/pause"), ""));

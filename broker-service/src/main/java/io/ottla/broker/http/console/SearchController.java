@@ -7,7 +7,6 @@ import io.ottla.broker.http.api.ErrorResponseWriter;
 import io.ottla.broker.http.api.QueryParameters;
 import io.ottla.broker.http.api.StreamedResponse;
 import io.ottla.broker.http.api.TailType;
-import io.ottla.broker.http.api.Warnings;
 import io.ottla.broker.http.api.docs.ApiDoc;
 import io.ottla.broker.http.api.docs.ResponseHeader;
 import io.ottla.broker.http.api.records.read.DecodeParameter;
@@ -38,7 +37,6 @@ import jakarta.servlet.http.HttpServletResponse;
 import java.io.IOException;
 import java.util.List;
 import java.util.Objects;
-import java.util.Optional;
 import java.util.UUID;
 import org.springframework.web.bind.annotation.GetMapping;
 import org.springframework.web.bind.annotation.PathVariable;
@@ -113,7 +111,7 @@ public final class SearchController {
   @GetMapping("/ottla/v1/topics/{topic}/search")
   void search(RequestContext context, @PathVariable String topic, HttpServletRequest request,
       HttpServletResponse response) throws IOException {
-    RecordFilter filter = RecordFilter.parse(Objects.requireNonNullElse(QueryParameters.text(request, "q"), ""))
+    RecordFilter filter = RecordFilter.parseStrictly(Objects.requireNonNullElse(QueryParameters.text(request, "q"), ""))
         .andContains(QueryParameters.text(request, "text"));
     TailType type = Objects.requireNonNullElse(Accept.namedTail(request), TailType.NDJSON);
     EmbeddedFormat format = Objects.requireNonNullElse(QueryParameters.format(request), EmbeddedFormat.AUTO);
@@ -148,7 +146,6 @@ public final class SearchController {
                 + "'partition'.");
       }
       response.setHeader("Topic-Id", image.id().toString());
-      Optional.ofNullable(filter.warning()).ifPresent(warning -> Warnings.add(response, warning));
       if (!body.prepare(request, response)) {
         return;
       }

@@ -20,8 +20,8 @@ export function filterHelp() {
       <code>&lt;=</code>, <code>&gt;</code>, <code>&gt;=</code> and <code>~</code> (contains). The operators
       <code>=*</code>, <code>!=*</code> and <code>~*</code> ignore case. Combine terms with <code>not</code>,
       <code>and</code> and <code>or</code>, in this order of precedence, and with parentheses. Write
-      <code>not ( a )</code> and <code>( a and b )</code> with spaces. Otherwise, a search looks for the parentheses as
-      text, and a tail, a queue or a subscription rejects the filter.
+      <code>not ( a )</code> and <code>( a and b )</code> with spaces. In the filter of a queue or a subscription,
+      text must be in double quotes.
     </p>
     <dl class="facts">${EXAMPLES.map(([term, meaning]) => html`<dt><code>${term}</code></dt><dd>${meaning}</dd>`)}</dl>
   </details>`;

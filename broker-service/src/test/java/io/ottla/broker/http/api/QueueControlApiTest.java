@@ -58,7 +58,7 @@ class QueueControlApiTest {
     for (String path : List.of(QUEUE, "/subscriptions/hook")) {
       boolean isQueue = path.equals(QUEUE);
       String base = isQueue ? "{'topic':'work'" : HOOK;
-      String all = base + ",'ordering':'key','filter':'a'" + (isQueue ? "}" : ",'rate_limit_per_second':5}");
+      String all = base + ",'ordering':'key','filter':'key = 1'" + (isQueue ? "}" : ",'rate_limit_per_second':5}");
       String defaults = base + ",'ordering':'none','filter':null" + (isQueue ? "}" : ",'rate_limit_per_second':null}");
       for (String body : List.of(all, all, defaults, base + "}", all)) {
         assertThat(warnings(path, body, "was removed")).as(body).isEmpty();

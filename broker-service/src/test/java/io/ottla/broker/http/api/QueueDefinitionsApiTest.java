@@ -10,6 +10,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import io.ottla.common.metadata.queue.Webhook;
+import io.ottla.common.record.Header;
+import io.ottla.common.record.Record;
 import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
 import java.util.List;
@@ -61,26 +63,34 @@ class QueueDefinitionsApiTest {
       assertThat(ambiguous.body()).contains("not ( a )", "\"position\":3");
     }
     append(cluster, 2);
-    assertThat(send("PUT", "/queues/jobs", "{'topic':'work','filter':'( absent )'}").statusCode()).isEqualTo(201);
+    assertThat(send("PUT", "/queues/jobs", "{'topic':'work','filter':'( value = 7 )'}").statusCode()).isEqualTo(201);
     assertThat(json(send("POST", "/queues/jobs/receive", ""))).isEmpty();
     assertThat(json(ApiServer.get("/queues/jobs")).at("/counts/filtered").asInt()).isEqualTo(2);
   }
 
   @Test
-  void onlyANewOrChangedFilterGetsWarnings() throws Exception {
+  void onlyARestoredOrUnchangedFilterMayHaveAnUnquotedWord() throws Exception {
     for (String path : List.of("/queues/jobs", "/subscriptions/hook")) {
-      assertThat(filterWarnings(path, "value.urgent")).singleElement().asString().contains("'value.urgent'");
-      assertThat(filterWarnings(path, "value.urgent")).isEmpty();
-      assertThat(filterWarnings(path, "header.Event-Type = 1")).singleElement().asString().contains("'event-type'");
-      assertThat(filterWarnings(path, "value.urgent = true")).isEmpty();
+      String body = (path.startsWith("/queues") ? "{'topic':'work'" : HOOK) + ",'filter':'key = 1 or value.ref'";
+      HttpResponse<String> rejected = send("PUT", path, body + "}");
+      assertThat(outcome(rejected)).isEqualTo("400/400");
+      assertThat(rejected.body()).contains("\"position\":11", "double quotes");
+
+      assertThat(outcome(send("PUT", path, body + ",'start':'restore'}"))).isEqualTo("201");
+      assertThat(outcome(send("PUT", path, body + ",'max_in_flight':3}"))).isEqualTo("200");
+      assertThat(outcome(send("PUT", path, body.replace("ref", "id") + ",'start':'restore'}"))).isEqualTo("400/400");
     }
   }
 
-  private static List<String> filterWarnings(String path, String filter) throws Exception {
-    String body = (path.startsWith("/queues") ? "{'topic':'work'" : HOOK) + ",'filter':'" + filter + "'}";
-    HttpResponse<String> response = send("PUT", path, body);
-    assertThat(response.statusCode()).isIn(200, 201);
-    return response.headers().allValues("Warning").stream().filter(text -> text.contains("The filter")).toList();
+  @Test
+  void aFilterMatchesHeaderNamesInAnyCase() throws Exception {
+    for (String name : List.of("x-github-event", "X-GITHUB-EVENT", "other")) {
+      cluster.log.add(new Record(cluster.log.size(), FakeCluster.ARRIVAL, null, null,
+          List.of(new Header(name, new byte[] {'1'}))));
+    }
+    json(send("PUT", "/queues/jobs", "{'topic':'work','filter':'header.X-GitHub-Event = 1'}"));
+    assertThat(json(send("POST", "/queues/jobs/receive?max_records=3", "")).findValuesAsText("offset"))
+        .containsExactly("0", "1");
   }
 
   @Test

@@ -186,6 +186,7 @@ public final class QueueAdmin {
       if (current == null && shareGroup) {
         next = next.forShareGroup().holdingRetention(holds);
       }
+      LossChecks.require(current, next);
       return new AuthorizedQueues.Found(next.ownedBy(shared.owners().ownerFor(cluster.caller(), cluster.image())),
           topicName);
     });

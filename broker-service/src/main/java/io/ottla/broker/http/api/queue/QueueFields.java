@@ -28,7 +28,7 @@ final class QueueFields {
   static final String ORDERING = "With `key`, the records of a key in a partition are leased one at a time, in offset "
       + "order.";
   static final String FILTER = "A query in the language of the record search. Records that do not match are settled "
-      + "without a delivery.";
+      + "without a delivery. In a new or changed filter, text must be in double quotes.";
 
   private QueueFields() {
   }

@@ -2,7 +2,6 @@ package io.ottla.broker.http.api.queue;
 
 import io.ottla.broker.http.api.Warnings;
 import io.ottla.broker.queue.QueueAdmin;
-import io.ottla.broker.records.filter.RecordFilter;
 import io.ottla.common.metadata.queue.QueueDefinition;
 import java.util.ArrayList;
 import java.util.List;
@@ -18,23 +17,12 @@ final class QueueResponses {
   static ResponseEntity.BodyBuilder saved(QueueAdmin.Put put, @Nullable String requestedOwner,
       List<String> fieldWarnings) {
     List<String> warnings = new ArrayList<>(fieldWarnings);
-    warnings.addAll(filterWarnings(put));
     warnings.addAll(put.warnings());
     if (requestedOwner != null && !requestedOwner.equals(put.description().owner())) {
       warnings.add("'owner' is ignored, because only the caller can become the owner.");
     }
     return ResponseEntity.status(put.created() ? HttpStatus.CREATED : HttpStatus.OK)
         .headers(Warnings.headers(warnings));
-  }
-
-  /** Checks only a new or changed filter, so that a filter that is intended does not cause a warning on every edit. */
-  private static List<String> filterWarnings(QueueAdmin.Put put) {
-    String filter = put.description().found().queue().settings().filter();
-    QueueDefinition old = put.replaced();
-    if (filter == null || (old != null && filter.equals(old.settings().filter()))) {
-      return List.of();
-    }
-    return RecordFilter.parse(filter).likelyMistakes();
   }
 
   /**

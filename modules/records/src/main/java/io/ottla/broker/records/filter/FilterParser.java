@@ -40,11 +40,12 @@ final class FilterParser {
 
   private final String text;
   private final boolean plain;
-  private final FilterMistakes mistakes = new FilterMistakes();
   private int at;
   private int terms;
   /** In the plain form, the position of the first parenthesis that would start a group in the other form, or -1. */
   private int ambiguousAt = -1;
+  /** The position of the first term that is an unquoted word, or -1. */
+  private int firstWordAt = -1;
 
   private FilterParser(String text, boolean plain) {
     this.text = text;
@@ -63,24 +64,20 @@ final class FilterParser {
     } catch (OttlaException notPlain) {
       try {
         FilterParser second = new FilterParser(text, false);
-        return second.filter(second.booleanFilter(), null);
+        return second.filter(second.booleanFilter());
       } catch (OttlaException e) {
         throw position(notPlain) > position(e) ? notPlain : e; // the form that got further is the intended one
       }
     }
-    if (parser.ambiguousAt < 0) {
-      return parser.filter(root, null);
-    }
-    if (strict) {
+    if (strict && parser.ambiguousAt >= 0) {
       throw error(parser.ambiguousAt, "the parenthesis can start a group or be text. To group terms, put a space after "
           + "it, as in ( a and b ) or not ( a ). To search for it, put the text in double quotes");
     }
-    return parser.filter(root, "The filter searches for its parentheses as text, because it consists only of "
-        + "terms joined by 'and'. To group terms, put a space after each opening parenthesis.");
+    return parser.filter(root);
   }
 
-  private RecordFilter filter(Expression root, @Nullable String warning) {
-    return new RecordFilter(text, root, warning, mistakes.warnings());
+  private RecordFilter filter(Expression root) {
+    return new RecordFilter(text, root, firstWordAt);
   }
 
   private Expression plainFilter() {
@@ -178,8 +175,8 @@ final class FilterParser {
     }
     skipSpaces();
     if (operator() == null) {
-      if (!quoted) {
-        mistakes.unquotedWord(bare.toString());
+      if (!quoted && firstWordAt < 0) {
+        firstWordAt = start;
       }
       return new RecordFilter.OnValue(new Condition(List.of(), Operator.CONTAINS, bare, true, false));
     }
@@ -201,7 +198,6 @@ final class FilterParser {
         }
         at++;
         String name = name("").toString();
-        mistakes.headerName(name);
         yield new RecordFilter.OnHeader(name, condition(List.of()));
       }
     };
@@ -318,7 +314,7 @@ final class FilterParser {
     return Bytes.of(text.getBytes(StandardCharsets.UTF_8));
   }
 
-  private static OttlaException error(int position, String problem) {
+  static OttlaException error(int position, String problem) {
     return new OttlaException(ErrorCode.INVALID_QUERY_PARAMETER,
         "The filter is malformed at position " + position + ": " + problem + ".", Map.of(POSITION, position));
   }

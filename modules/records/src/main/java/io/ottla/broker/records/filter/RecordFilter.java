@@ -14,8 +14,7 @@ import org.jspecify.annotations.Nullable;
 public final class RecordFilter {
   private final String text;
   private final Expression root;
-  private final @Nullable String warning;
-  private final List<String> likelyMistakes;
+  private final int firstWordAt;
 
   /** A node of the syntax tree. */
   sealed interface Expression {}
@@ -35,11 +34,11 @@ public final class RecordFilter {
 
   record Or(List<Expression> operands) implements Expression {}
 
-  RecordFilter(String text, Expression root, @Nullable String warning, List<String> likelyMistakes) {
+  /** @param firstWordAt the position of the first term that is an unquoted word, or -1 */
+  RecordFilter(String text, Expression root, int firstWordAt) {
     this.text = text;
     this.root = root;
-    this.warning = warning;
-    this.likelyMistakes = likelyMistakes;
+    this.firstWordAt = firstWordAt;
   }
 
   /**
@@ -51,10 +50,7 @@ public final class RecordFilter {
     return FilterParser.parse(text, false);
   }
 
-  /**
-   * Like {@link #parse}, but rejects a filter that would have a {@link #warning}. A reader that moves past non-matching
-   * records would lose records if it misread a filter.
-   */
+  /** Like {@link #parse}, but rejects a filter that would search for parentheses that look like grouping. */
   public static RecordFilter parseStrictly(String text) {
     return FilterParser.parse(text, true);
   }
@@ -76,7 +72,7 @@ public final class RecordFilter {
     Condition contains = new Condition(List.of(), Operator.CONTAINS, utf8(wanted), true, true);
     Expression anywhere = new Or(List.of(new OnHeaders(contains), new OnKey(contains), new OnValue(contains)));
     return new RecordFilter("text=" + wanted.length() + ":" + wanted + ";" + text.strip(),
-        new And(List.of(root, anywhere)), warning, likelyMistakes);
+        new And(List.of(root, anywhere)), firstWordAt);
   }
 
   private static Bytes utf8(String text) {
@@ -87,14 +83,16 @@ public final class RecordFilter {
     return text;
   }
 
-  /** Returns a warning if the filter searches for parentheses that look like grouping, and otherwise null. */
-  public @Nullable String warning() {
-    return warning;
-  }
-
-  /** Returns warnings about unquoted words and header names with capitals, for a reader that discards records. */
-  public List<String> likelyMistakes() {
-    return likelyMistakes;
+  /**
+   * Rejects a term that is an unquoted word. It searches the value for that text, but is often meant to test a field.
+   *
+   * @throws io.ottla.common.error.OttlaException INVALID_QUERY_PARAMETER, with the detail {@code position}
+   */
+  public void requireQuotedText() {
+    if (firstWordAt >= 0) {
+      throw FilterParser.error(firstWordAt, "the word has no operator. To test a field, compare it, as in "
+          + "value.urgent = true or header.type != null. To search for text, put it in double quotes");
+    }
   }
 
   /** Returns whether the record at this index matches. No content of a record makes this method fail. */
@@ -148,7 +146,7 @@ public final class RecordFilter {
     private boolean anyHeaderMatches(String name, Condition condition) {
       for (Header header : records.headers(index)) {
         byte[] content = header.value();
-        if (header.key().equals(name) && condition.test(content == null ? null : Bytes.of(content))) {
+        if (header.key().equalsIgnoreCase(name) && condition.test(content == null ? null : Bytes.of(content))) {
           return true;
         }
       }

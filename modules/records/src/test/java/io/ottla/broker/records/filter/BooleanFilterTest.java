@@ -50,7 +50,7 @@ class BooleanFilterTest {
       List<RecordFilter> released;
       try {
         released = new ReleasedFilterParser(text).terms().stream()
-            .map(term -> new RecordFilter("", term, null, List.of()))
+            .map(term -> new RecordFilter("", term, -1))
             .toList();
       } catch (OttlaException e) {
         continue;
@@ -58,7 +58,7 @@ class BooleanFilterTest {
       RecordFilter current = RecordFilter.parse(text);
       List<Integer> expected = hits(records, index -> released.stream().allMatch(one -> one.matches(records, index)));
       assertThat(hits(records, index -> current.matches(records, index))).as(text).isEqualTo(expected);
-      ambiguous += current.warning() == null ? 0 : 1;
+      ambiguous += catchThrowable(() -> RecordFilter.parseStrictly(text)) == null ? 0 : 1;
       hits += expected.size();
     }
     assertThat(ambiguous).as("filters whose parentheses look like groups").isGreaterThan(10);
@@ -87,10 +87,27 @@ class BooleanFilterTest {
       (a or b) and not c      | ac       | false | false
       not value.x = 1         | {}       | true  | false
       """)
-  void parenthesesAndKeywordsAreTextOnlyInThePlainForm(String filter, String value, boolean matches, boolean warns) {
+  void parenthesesAndKeywordsAreTextOnlyInThePlainForm(String filter, String value, boolean matches,
+      boolean ambiguous) {
     assertThat(matches(filter, value)).isEqualTo(matches);
-    assertThat(RecordFilter.parse(filter).warning() != null).isEqualTo(warns);
-    assertThat(catchThrowable(() -> RecordFilter.parseStrictly(filter)) != null).isEqualTo(warns);
+    assertThat(catchThrowable(() -> RecordFilter.parseStrictly(filter)) != null).isEqualTo(ambiguous);
+  }
+
+  @ParameterizedTest
+  @CsvSource(delimiter = '|', quoteCharacter = '`', textBlock = """
+      value.urgent                     | 0
+      header.type                      | 0
+      type:order                       | 0
+      'order'                          | 0
+      exists(value.urgent)             | 0
+      key = 1 and a and b              | 12
+      not value.urgent or ("a" and b)  | 4
+      not key = 1 or ("a" and "b")     | -1
+      value.a = true and header.b = 1  | -1
+      """)
+  void theFirstUnquotedWordCanBeRejected(String filter, int position) {
+    Throwable error = catchThrowable(RecordFilter.parse(filter)::requireQuotedText);
+    assertThat(error instanceof OttlaException rejected ? rejected.details().get("position") : -1).isEqualTo(position);
   }
 
   /** @param precedence 0 for or, 1 for and, 2 for anything else */

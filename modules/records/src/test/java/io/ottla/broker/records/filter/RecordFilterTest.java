@@ -60,7 +60,7 @@ class RecordFilterTest {
       "value.customer ~ \"tags\"",
       "value.customer.tags[1] = \"y,]\"", "value.customer.tags.0 = \"x\"", "value.twice = 2", "value.code != 42",
       "header.__dlq.errors.group = \"billing\"", "header.try = 1 and header.try > 1", "header.empty = null",
-      "header.\"a b\" ~ \"c\"", "amount and key ~ \"k\" and \"tags\""})
+      "header.TRY = 1", "header.\"a b\" ~ \"c\"", "amount and key ~ \"k\" and \"tags\""})
   void aRecordMatches(String filter) {
     assertThat(matches(filter, RECORD)).isTrue();
   }
