@@ -31,14 +31,15 @@ public final class QueuesCommand extends CommandGroup {
         description = "How long a worker holds a record, from 1s to 12h (a new queue: 30s).")
     private @Nullable Duration lease;
     @Option(names = "--max-deliveries", paramLabel = "N",
-        description = "A record is dead after this many failed deliveries (a new queue: 5).")
+        description = "A record is dead after this many failed deliveries (a new queue: 1000, or 5 with a dead-letter "
+            + "topic).")
     private @Nullable Integer maxDeliveries;
     @Option(names = "--retry-delay", paramLabel = "DURATION", converter = Durations.class,
-        description = "The delay after a failed delivery, up to 7d (a new queue: 0s).")
+        description = "The delay after a failed delivery, up to 7d.")
     private @Nullable Duration retryDelay;
     @Option(names = "--retry-delays", paramLabel = "DURATION", split = ",", converter = Durations.class,
         description = "Instead of --retry-delay: the delays after the first, the second and each further failed "
-            + "delivery. The last delay repeats.")
+            + "delivery. The last delay repeats (a new queue: 1s,5s,30s,2m,10m, or 0s with a dead-letter topic).")
     private List<Duration> retryDelays = new ArrayList<>();
     @Option(names = "--dead-letter-topic", paramLabel = "TOPIC",
         description = "An existing topic that receives a copy of each dead record.")
@@ -138,7 +139,7 @@ public final class QueuesCommand extends CommandGroup {
 
     @Override
     void reconcile(ObjectNode current, ObjectNode changes) {
-      // The broker prefers retry_ms, and warns if a request omits a stored schedule.
+      // The two fields must agree.
       if (changes.has("retry_delay_ms") && current.has("retry_ms"))
         current.putArray("retry_ms").add(changes.get("retry_delay_ms"));
       if (changes.has("retry_ms"))

@@ -13,7 +13,7 @@ import org.jspecify.annotations.Nullable;
 record Policy(String topic, Duration lease, int maxDeliveries, boolean hasDelay, boolean hasDeadLetterTopic) {
   static final Duration MAX_BACKOFF = Duration.ofMinutes(5);
   private static final Duration FIRST_BACKOFF = Duration.ofSeconds(1);
-  /** With the default of five deliveries, the waits add up to 85 s, which outlasts an outage of a minute. */
+  /** With five deliveries, the waits add up to 85 s, which outlasts an outage of a minute. */
   private static final int BACKOFF_FACTOR = 4;
 
   static Policy of(JsonNode description) {

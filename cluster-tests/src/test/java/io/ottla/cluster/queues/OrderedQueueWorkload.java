@@ -44,8 +44,8 @@ final class OrderedQueueWorkload implements Workload {
     context.createTopic(NAME, PARTITIONS);
     context.allow("GROUP", NAME, "READ");
     Result created = context.http().send("PUT", context.api().base() + "/queues/" + NAME,
-        Map.of("topic", NAME, "ordering", "key", "lease_ms", LEASE_MS, "max_deliveries", 1_000), Map.of(),
-        CheckedRun.DEADLINE);
+        Map.of("topic", NAME, "ordering", "key", "lease_ms", LEASE_MS, "max_deliveries", 1_000, "retry_delay_ms", 0),
+        Map.of(), CheckedRun.DEADLINE);
     assertThat(Http.text(created)).startsWith("201 ");
     workers = new OrderedWorkers(context, NAME, LEASE_MS);
   }

@@ -42,8 +42,8 @@ class QueueDefinitionsApiTest {
 
     assertThat(again.statusCode()).isEqualTo(200);
     assertThat(again.body().replace("\"", "")).isEqualTo("{name:jobs,topic:work,start:latest,lease_ms:30000,"
-        + "max_deliveries:5,retry_delay_ms:0,dead_letter_topic:null,max_in_flight:2000,"
-        + "ordering:none,filter:null,paused:false,"
+        + "max_deliveries:1000,retry_delay_ms:1000,retry_ms:[1000,5000,30000,120000,600000],dead_letter_topic:null,"
+        + "max_in_flight:2000,ordering:none,filter:null,paused:false,"
         + "counts:{available:1,leased:0,delayed:0,dead:0,lost:0,pending_dead_letters:0,filtered:0,"
         + "cancelled:0,waiting_for_key:0}}");
     assertThat(json(ApiServer.get("/queues")).path("queues")).containsExactly(json(again));

@@ -70,11 +70,9 @@ class QueueRetriesApiTest {
       'retry_ms':[1]                         | 1 5               | ``
       'retry_ms':[0,2,3,4,5,6]               | 0 7 [0,2,3,4,5,6] | ``
       'retry_ms':[3,4],'max_deliveries':2    | 3 2 [3,4]         | at least 3
-      'retry_delay_ms':7                     | 7 5               | replaces
-      'retry_delay_ms':1,'max_deliveries':9  | 1 9               | replaces
+      'retry_delay_ms':7                     | 7 5               | ``
+      'retry_delay_ms':1,'max_deliveries':9  | 1 9               | ``
       'retry_delay_ms':1,'retry_ms':[1,2]    | 1 5 [1,2]         | ``
-      'retry_delay_ms':7,'retry_ms':[1,2]    | 1 5 [1,2]         | is ignored
-      'retry_delay_ms':0,'retry_ms':[1,2]    | 1 5 [1,2]         | is ignored
       """)
   void aClientMaySendEitherFieldOrADescription(String settings, String stored, String warning) throws Exception {
     put("'retry_ms':[1,2]");
@@ -94,7 +92,8 @@ class QueueRetriesApiTest {
   @Test
   void anInvalidScheduleIsNotStored() throws Exception {
     for (String settings : List.of("'retry_ms':[-1]", "'retry_ms':[null]", "'retry_ms':[604800001]",
-        "'retry_ms':[1" + ",1".repeat(20) + "]")) {
+        "'retry_ms':[1" + ",1".repeat(20) + "]", "'retry_delay_ms':7,'retry_ms':[1,2]",
+        "'retry_delay_ms':0,'retry_ms':[1,2]")) {
       assertThat(outcome(put(settings))).as(settings).isEqualTo("422/422");
     }
     assertThat(cluster.changes).isEmpty();
@@ -149,10 +148,34 @@ class QueueRetriesApiTest {
   }
 
   @Test
-  void aMissingDeadLetterTopicIsReported() throws Exception {
-    String hook = "{'topic':'work','url':'http://127.0.0.1:8000/hook'";
-    assertThat(warnings(send("PUT", QUEUE, "{'topic':'work'}"))).contains("The queue has no dead-letter topic");
-    assertThat(warnings(send("PUT", "/subscriptions/a", hook + "}"))).contains("subscription has no dead-letter topic");
-    assertThat(warnings(send("PUT", "/subscriptions/b", hook + ",'dead_letter_topic':'dead'}"))).isEmpty();
+  void aQueueWithOnlyATopicOutlastsAnOutageOfItsWorkers() throws Exception {
+    json(send("PUT", QUEUE, "{'topic':'work'}"));
+    append(cluster, 1);
+    for (int delivery = 1; delivery <= 7; delivery++) {
+      JsonNode held = receive();
+      assertThat(held.at("/0/delivery_count").asInt()).isEqualTo(delivery);
+      json(release(held, ""));
+      if (delivery >= 4) { // real time also passes, so only the long waits are certain to be observed
+        assertThat(receive()).isEmpty();
+      }
+      cluster.queues.skip(600_000);
+    }
+    assertThat(json(ApiServer.get(QUEUE)).at("/counts/dead").asInt()).isZero();
+  }
+
+  @ParameterizedTest
+  @CsvSource(delimiter = '|', quoteCharacter = '`', textBlock = """
+      'dead_letter_topic':null              | 1000 1000 [1000,5000,30000,120000,600000]
+      'max_deliveries':2                    | 1000 2 [1000,5000,30000,120000,600000]
+      'retry_ms':[]                         | 0 1000
+      'retry_delay_ms':86400000             | 86400000 1000
+      'retry_delay_ms':0,'max_deliveries':5 | 0 5
+      """)
+  void eachDefaultOfAQueueWithoutADeadLetterTopicCanBeOverridden(String settings, String stored) throws Exception {
+    HttpResponse<String> response = send("PUT", QUEUE, "{'topic':'work'," + settings + "}");
+    JsonNode queue = json(response);
+    assertThat(queue.path("retry_delay_ms") + " " + queue.path("max_deliveries") + " " + queue.path("retry_ms"))
+        .isEqualToIgnoringWhitespace(stored);
+    assertThat(warnings(response)).isEmpty();
   }
 }

@@ -156,7 +156,7 @@ class MixedWorkersIT {
 
   private void createQueue(Map<String, ?> added) throws Exception {
     cluster.create(group.topic, 1);
-    Map<String, Object> settings = new HashMap<>(Map.of("topic", group.topic, "lease_ms", 120_000));
+    Map<String, Object> settings = new HashMap<>(Map.of("topic", group.topic, "lease_ms", 120_000, "retry_delay_ms", 0));
     settings.putAll(added);
     Result created = HTTP.send("PUT", url(), settings, Map.of(), ClientProcess.LIMIT);
     assertThat(Http.text(created)).startsWith("201 ");

@@ -15,6 +15,7 @@ public record QueueSettings(int leaseMs, int maxDeliveries, List<Long> retryDela
     int maxInFlight, @Nullable Boolean keyOrder, @Nullable String filter) {
   public static final int MIN_LEASE_MS = 1_000;
   public static final int MAX_LEASE_MS = 43_200_000;
+  public static final int MAX_DELIVERIES = 1_000;
   /** Seven days. */
   public static final long MAX_DELAY_MS = 604_800_000;
 

@@ -34,7 +34,7 @@ enum LossRisk {
   static Set<LossRisk> of(MetadataImage image, QueueDefinition queue) {
     Set<LossRisk> risks = EnumSet.noneOf(LossRisk.class);
     QueueSettings settings = queue.settings();
-    long scheduleMs = IntStream.range(1, settings.maxDeliveries()).mapToLong(settings::retryDelayMs).sum();
+    long scheduleMs = scheduleMs(settings);
     boolean held = queue.holdsRetention();
     image.topic(queue.topicId()).map(topic -> RecordLifetime.of(image, topic, held)).ifPresent(lifetime -> {
       if (scheduleMs > lifetime.retentionMs()) {
@@ -49,5 +49,15 @@ enum LossRisk {
       risks.add(COMPACTED_DEAD_LETTERS);
     }
     return risks;
+  }
+
+  /**
+   * Returns for how long a failing record must be kept. Without a dead-letter topic, the highest number of deliveries
+   * means that the queue retries a record for as long as it can, so each wait counts only once.
+   */
+  private static long scheduleMs(QueueSettings settings) {
+    boolean openEnded = settings.deadLetterTopic() == null && settings.maxDeliveries() == QueueSettings.MAX_DELIVERIES;
+    int waits = openEnded ? settings.retryDelaysMs().size() : settings.maxDeliveries() - 1;
+    return IntStream.rangeClosed(1, waits).mapToLong(settings::retryDelayMs).sum();
   }
 }

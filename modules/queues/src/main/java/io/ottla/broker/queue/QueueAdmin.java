@@ -146,15 +146,6 @@ public final class QueueAdmin {
     }
   }
 
-  /** Returns the waits of a queue whose settings the caller is about to replace, or none if it does not exist. */
-  public List<Long> retryDelaysMs(String name, String topic) {
-    queues.require(AclOperation.READ, name);
-    cluster.requireLatest();
-    MetadataImage image = cluster.image();
-    QueueDefinition queue = image.topic(topic).map(one -> image.queues().get(name, one.id())).orElse(null);
-    return queue == null ? List.of() : queue.settings().retryDelaysMs();
-  }
-
   /**
    * Creates a queue, or replaces its settings. The caller becomes its owner.
    *

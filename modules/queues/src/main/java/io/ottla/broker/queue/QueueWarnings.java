@@ -3,7 +3,6 @@ package io.ottla.broker.queue;
 import io.ottla.common.metadata.ConfigResource;
 import io.ottla.common.metadata.MetadataImage;
 import io.ottla.common.metadata.queue.QueueDefinition;
-import io.ottla.common.metadata.queue.QueueSettings;
 import io.ottla.common.metadata.settings.ShareGroupConfigs;
 import java.util.ArrayList;
 import java.util.List;
@@ -16,16 +15,6 @@ final class QueueWarnings {
 
   static List<String> of(QueueDefinition queue, MetadataImage image) {
     List<String> warnings = new ArrayList<>();
-    QueueSettings settings = queue.settings();
-    if (settings.deadLetterTopic() == null) {
-      warnings.add("The " + queue.kind().label() + " has no dead-letter topic, so its dead records are only counted "
-          + "and cannot be redriven. Set 'dead_letter_topic'.");
-    }
-    int waits = settings.retryDelaysMs().size();
-    if (waits > 1 && waits >= settings.maxDeliveries()) {
-      warnings.add("'retry_ms' has " + waits + " waits, but a record is dead after " + settings.maxDeliveries()
-          + " deliveries. To use all waits, set 'max_deliveries' to at least " + (waits + 1) + ".");
-    }
     Map<String, String> ofGroup = image.configs(ConfigResource.group(queue.name()));
     List<String> overridden = ShareGroupConfigs.valuesOf(queue).entrySet().stream()
         .filter(own -> !own.getValue().equals(ofGroup.getOrDefault(own.getKey(), own.getValue())))

@@ -54,15 +54,17 @@ public final class QueuesController {
           description = QueueFields.START
               + " The default is `earliest`. It applies only when the queue is created.") Object start,
       @Schema(minimum = "1000", maximum = "43200000", defaultValue = "30000") Long leaseMs,
-      @Schema(minimum = "1", maximum = "1000", defaultValue = "5",
-          description = "If absent, it is raised as far as needed to use all waits of `retry_ms`.") Long maxDeliveries,
-      @Schema(minimum = "0", maximum = "604800000", defaultValue = "0",
+      @Schema(minimum = "1", maximum = "1000",
+          description = "The default is 1000 without a dead-letter topic. With one, it is 5, or as many as needed to "
+              + "use all waits of `retry_ms`.") Long maxDeliveries,
+      @Schema(minimum = "0", maximum = "604800000",
           description = "The same wait after each release or expired lease.") Long retryDelayMs,
       @Schema(description = QueueFields.DEAD_LETTER_TOPIC) @Nullable String deadLetterTopic,
       @Schema(minimum = "1", maximum = "100000", defaultValue = "2000",
           description = "The limit for leased records in each partition.") Long maxInFlight,
       @Schema(description = "Instead of `retry_delay_ms`: up to 20 waits of up to 7 days, for the first, the second "
-          + "and each further failed delivery. The last wait repeats.") List<Long> retryMs,
+          + "and each further failed delivery. The last wait repeats. The default is 1 s, 5 s, 30 s, 2 min and "
+          + "10 min without a dead-letter topic, and no wait with one.") List<Long> retryMs,
       @Schema(allowableValues = {"none", "key"}, defaultValue = "none",
           description = QueueFields.ORDERING) @Nullable String ordering,
       @Schema(description = QueueFields.FILTER) @Nullable Optional<String> filter,
@@ -73,10 +75,12 @@ public final class QueuesController {
       @Schema(description = "For restores: if false, retention does not wait for a queue that the request creates "
           + "with the query parameter `share_group`.") @Nullable Boolean holdsRetention,
       @Schema(description = QueueFields.REQUEST_OWNER) @Nullable String owner){
-    QueueSettings settings(List<Long> waits) {
+    QueueSettings settings() {
+      List<Long> waits = RetryFields.schedule(retryDelayMs, retryMs, deadLetterTopic != null);
+      int deliveries = deadLetterTopic == null ? QueueSettings.MAX_DELIVERIES : Math.max(5, waits.size() + 1);
       return new QueueSettings((int) QueueFields.leaseMs(leaseMs, 30_000),
-          (int) QueueFields.number("max_deliveries", maxDeliveries, Math.max(5, waits.size() + 1), 1, 1000), waits,
-          deadLetterTopic,
+          (int) QueueFields.number("max_deliveries", maxDeliveries, deliveries, 1, QueueSettings.MAX_DELIVERIES),
+          waits, deadLetterTopic,
           (int) QueueFields.number("max_in_flight", maxInFlight, 2000, 1, 100_000), QueueFields.ordered(ordering),
           QueueFields.filter(filter == null ? null : filter.orElse(null)));
     }
@@ -87,8 +91,8 @@ public final class QueuesController {
   record Member(String memberId, String clientId, String clientHost) {}
 
   @Schema(name = "Queue")
-  @ApiDoc(example = "{'name':'jobs','topic':'orders','start':'earliest','lease_ms':30000,'max_deliveries':5,"
-      + "'retry_delay_ms':0,'dead_letter_topic':null,'max_in_flight':2000,'ordering':'none','filter':null,"
+  @ApiDoc(example = "{'name':'jobs','topic':'orders','start':'earliest','lease_ms':30000,'max_deliveries':1000,"
+      + "'retry_delay_ms':1000,'dead_letter_topic':null,'max_in_flight':2000,'ordering':'none','filter':null,"
       + "'paused':false,'counts':{'available':7,'leased':2,'delayed':0,'dead':1}}")
   @Required({"name", "topic", "start", "lease_ms", "max_deliveries", "retry_delay_ms", "dead_letter_topic",
       "max_in_flight", "ordering", "filter", "paused", "counts"})
@@ -167,13 +171,15 @@ public final class QueuesController {
               defaultValue = "false") boolean shareGroup) {
     String topic = QueueFields.required("topic", body.topic());
     List<String> warnings = new ArrayList<>();
-    List<Long> waits =
-        RetryFields.schedule(body.retryDelayMs(), body.retryMs(), () -> queues.retryDelaysMs(queue, topic),
-            warnings::add);
     boolean holds = !Boolean.FALSE.equals(body.holdsRetention());
-    QueueAdmin.Put put = queues.put(queue, topic, QueueFields.start("start", body.start()), body.settings(waits), null,
+    QueueAdmin.Put put = queues.put(queue, topic, QueueFields.start("start", body.start()), body.settings(), null,
         shareGroup, holds);
     warnings.addAll(QueueResponses.removedSettings(put, body.ordering() != null, body.filter() != null, false));
+    int waits = body.retryMs() == null ? 0 : body.retryMs().size();
+    if (waits > 1 && body.maxDeliveries() != null && waits >= body.maxDeliveries()) {
+      warnings.add("'retry_ms' has " + waits + " waits, but a record is dead after " + body.maxDeliveries()
+          + " deliveries. To use all waits, set 'max_deliveries' to at least " + (waits + 1) + ".");
+    }
     if (body.paused() != null && body.paused() != put.description().found().queue().pausedNow()) {
       warnings.add("'paused' is ignored. To change it, use the queue's endpoints 'pause' and 'resume'.");
     }

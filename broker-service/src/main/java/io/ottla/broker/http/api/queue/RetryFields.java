@@ -4,16 +4,16 @@ import io.ottla.common.error.ErrorCode;
 import io.ottla.common.metadata.queue.QueueSettings;
 import java.util.List;
 import java.util.Objects;
-import java.util.function.Consumer;
-import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Combines a queue's fields {@code retry_delay_ms} and {@code retry_ms} into one schedule. The result depends only on
- * the request. If the request has both fields, as a description does, {@code retry_ms} applies.
+ * Combines a queue's fields {@code retry_delay_ms} and {@code retry_ms} into one schedule. A request may have both
+ * fields, as a description does, if they agree.
  */
 final class RetryFields {
   private static final int MAX_WAITS = 20;
+  /** With the highest number of deliveries, these waits total almost seven days. */
+  private static final List<Long> DEFAULT_WAITS_MS = List.of(1_000L, 5_000L, 30_000L, 120_000L, 600_000L);
 
   private RetryFields() {
   }
@@ -28,19 +28,19 @@ final class RetryFields {
     return waits;
   }
 
-  /** @param stored returns the queue's current schedule, which is empty for a new queue */
-  static List<Long> schedule(@Nullable Long retryDelayMs, @Nullable List<Long> retryMs, Supplier<List<Long>> stored,
-      Consumer<String> warnings) {
+  /** @param redrivable whether the queue has a dead-letter topic, so that an outage loses no records */
+  static List<Long> schedule(@Nullable Long retryDelayMs, @Nullable List<Long> retryMs, boolean redrivable) {
+    if (retryDelayMs == null && retryMs == null && !redrivable) {
+      return DEFAULT_WAITS_MS;
+    }
     long delayMs = QueueFields.number("retry_delay_ms", retryDelayMs, 0, 0, QueueSettings.MAX_DELAY_MS);
     List<Long> waits = retryMs == null ? List.of() : waits(retryMs, 0);
     if (waits.isEmpty()) {
-      if (retryDelayMs != null && stored.get().size() > 1) { // the client may not know 'retry_ms'
-        warnings.accept("'retry_delay_ms' replaces the queue's 'retry_ms'.");
-      }
       return List.of(delayMs);
     }
     if (retryDelayMs != null && waits.getFirst() != delayMs) {
-      warnings.accept("'retry_delay_ms' is ignored, because the request has 'retry_ms'. To use it, omit 'retry_ms'.");
+      throw ErrorCode.INCOMPLETE_REQUEST.exception("'retry_delay_ms' is " + delayMs + ", but 'retry_ms' starts with "
+          + waits.getFirst() + ". Remove one of the two fields.");
     }
     return waits;
   }
