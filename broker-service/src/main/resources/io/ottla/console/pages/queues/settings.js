@@ -104,7 +104,7 @@ function parse({ type }, text) {
   }
 }
 
-/** The broker warns if a request removes one of these settings by omitting it. */
+/** The broker rejects a request that would remove one of these settings by omitting it. */
 const EXPLICIT_DEFAULTS = { ordering: 'none', filter: null, rate_limit_per_second: null };
 
 /**

@@ -54,18 +54,23 @@ class QueueControlApiTest {
   }
 
   @Test
-  void onlyAnOmittedFieldWarnsThatItRemovesADeliverySetting() throws Exception {
+  void anOmittedFieldDoesNotRemoveADeliverySetting() throws Exception {
     for (String path : List.of(QUEUE, "/subscriptions/hook")) {
       boolean isQueue = path.equals(QUEUE);
       String base = isQueue ? "{'topic':'work'" : HOOK;
       String all = base + ",'ordering':'key','filter':'key = 1'" + (isQueue ? "}" : ",'rate_limit_per_second':5}");
       String defaults = base + ",'ordering':'none','filter':null" + (isQueue ? "}" : ",'rate_limit_per_second':null}");
       for (String body : List.of(all, all, defaults, base + "}", all)) {
-        assertThat(warnings(path, body, "was removed")).as(body).isEmpty();
+        json(send("PUT", path, body));
       }
-      assertThat(warnings(path, base + "}", "was removed")).hasSize(isQueue ? 2 : 3).asString()
-          .contains("'ordering'", "'filter'");
-      assertThat(ApiServer.get(path).body()).contains("\"ordering\":\"none\",\"filter\":null");
+      for (String field : List.of("'ordering'", "'filter'", "'rate_limit_per_second'")) {
+        if (all.contains(field)) {
+          HttpResponse<String> response = send("PUT", path, all.replaceFirst("," + field + ":[^,}]+", ""));
+          assertThat(outcome(response)).isEqualTo("422/422");
+          assertThat(response.body()).contains(field + " is missing");
+        }
+      }
+      assertThat(ApiServer.get(path).body()).contains("\"ordering\":\"key\",\"filter\":\"key = 1\"");
     }
   }
 
@@ -85,6 +90,13 @@ class QueueControlApiTest {
     assertThat(warnings(QUEUE, shared.replace("true", "false"), "'share_group'")).isEmpty();
     assertThat(warnings("/queues/group?share_group=true", shared, "'share_group'")).isEmpty();
     assertThat(warnings("/queues/group", shared.replace("true", "false"), "'share_group'")).hasSize(1);
+  }
+
+  @Test
+  void aPutThatAsksForAPauseStartsNoDeliveries() throws Exception {
+    String paused = "{'topic':'work','paused':true}";
+    assertThat(List.of(outcome(send("PUT", "/queues/new", paused)), outcome(send("PUT", QUEUE, paused)), post("/pause"),
+        outcome(send("PUT", QUEUE, paused)))).containsExactly("422/422", "422/422", "204", "200");
   }
 
   @Test
@@ -190,7 +202,7 @@ class QueueControlApiTest {
     assertThat(webhook().headers()).containsExactly(new Webhook.Header("Authorization", "Bearer t0ken"));
     assertThat(cluster.image().queues().get("hook") + " " + webhook().headers()).doesNotContain("t0ken");
 
-    String moved = HOOK.replace("/hook", "/other");
+    String moved = HOOK.replace("/hook", "/other") + ",'rate_limit_per_second':null";
     assertThat(outcome(send("PUT", path, moved + "}"))).isEqualTo("422/422");
     assertThat(webhook().url()).endsWith("/hook");
     assertThat(send("PUT", path, moved + HEADERS).body()).contains("/other").doesNotContain("t0ken");

@@ -109,9 +109,21 @@ class QueueLossApiTest {
 
     configure("work", GRACE, 0);
     assertThat(warnings(send("PUT", "/subscriptions/hook", hook))).contains("retry schedule of this subscription");
-    assertThat(put(",'retry_delay_ms':2500")).isEmpty();
-    assertThat(put(",'retry_delay_ms':2501")).contains("retry schedule of this queue");
     assertThat(set("work", "segment.ms", 1_000)).isEmpty();
+  }
+
+  @Test
+  void onlyARestoredQueueMayRetryARecordUntilRetentionPreventsItsDeadLetter() throws Exception {
+    configure("work", "retention.ms", 6_000);
+    configure("work", GRACE, 4_000);
+    assertThat(put(",'retry_delay_ms':2500")).isEmpty();
+    String body = "{'topic':'work','dead_letter_topic':'dead','retry_delay_ms':2501";
+    for (String path : List.of(QUEUE, "/queues/new")) {
+      HttpResponse<String> rejected = send("PUT", path, body + "}");
+      assertThat(rejected.statusCode()).isEqualTo(422);
+      assertThat(rejected.body()).contains(GRACE);
+    }
+    assertThat(warnings(send("PUT", "/queues/new", body + ",'start':'restore'}"))).contains("retry schedule");
   }
 
   @Test

@@ -300,6 +300,13 @@ class ShareGroupApisTest {
   }
 
   @Test
+  void deletingOffsetsKeepsAQueueThatWasCreatedOverHttp() throws Exception {
+    json(http("PUT", QUEUE, "{'topic':'work','ordering':'key'}"));
+    assertThat(deleteOffsets("work")).containsExactly(Errors.GROUP_ID_NOT_FOUND);
+    assertThat(json(http("GET", QUEUE, "")).path("ordering").asText()).isEqualTo("key");
+  }
+
+  @Test
   void aResetCreatesTheGroupWhichOutlivesItsOffsets() {
     assertThat(List.of(errors(describe()), deleteOffsets("work"), delete()))
         .containsOnly(List.of(Errors.GROUP_ID_NOT_FOUND));

@@ -1,6 +1,8 @@
 package io.ottla.broker.queue;
 
 import io.ottla.broker.records.filter.RecordFilter;
+import io.ottla.common.error.ErrorCode;
+import io.ottla.common.metadata.MetadataImage;
 import io.ottla.common.metadata.queue.QueueDefinition;
 import org.jspecify.annotations.Nullable;
 
@@ -13,7 +15,7 @@ final class LossChecks {
   }
 
   /** @param current null if the request creates the queue */
-  static void require(@Nullable QueueDefinition current, QueueDefinition next) {
+  static void require(MetadataImage image, @Nullable QueueDefinition current, QueueDefinition next) {
     if (current == null && next.start().equals(QueueDefinition.RESTORE)) {
       return;
     }
@@ -21,5 +23,14 @@ final class LossChecks {
     if (filter != null && (current == null || !filter.equals(current.settings().filter()))) {
       RecordFilter.parse(filter).requireQuotedText();
     }
+    if (losesDeadLetters(image, next) && (current == null || !losesDeadLetters(image, current))) {
+      throw ErrorCode.INCOMPLETE_REQUEST.exception("The retries of the " + next.kind().label() + " outlast the topic's "
+          + RecordLifetime.retentionSettings(true) + ", so a failing record would be deleted before it reaches the "
+          + "dead-letter topic. Raise one of these settings, or choose fewer or shorter retries.");
+    }
+  }
+
+  private static boolean losesDeadLetters(MetadataImage image, QueueDefinition queue) {
+    return queue.settings().deadLetterTopic() != null && LossRisk.of(image, queue).contains(LossRisk.SCHEDULE);
   }
 }

@@ -27,7 +27,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.SortedMap;
 import java.util.TreeMap;
-import java.util.concurrent.atomic.AtomicReference;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.LongSupplier;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
@@ -139,11 +139,12 @@ public final class QueueAdmin {
     }
   }
 
-  /** @param replaced the previous definition, or null if the request has created the queue */
-  public record Put(@Nullable QueueDefinition replaced, Described description, List<String> warnings) {
-    public boolean created() {
-      return replaced == null;
-    }
+  public record Put(boolean created, Described description, List<String> warnings) {}
+
+  /** Rejects a request by throwing. It is checked atomically with the change. */
+  public interface Precondition {
+    /** @param current null if the request would create the queue */
+    void require(@Nullable QueueDefinition current);
   }
 
   /**
@@ -151,8 +152,9 @@ public final class QueueAdmin {
    *
    * @param push null for a queue
    */
-  public Put put(String name, String topicName, QueueStart start, QueueSettings settings, @Nullable PushSettings push) {
-    return put(name, topicName, start, settings, push, false, true);
+  public Put put(String name, String topicName, QueueStart start, QueueSettings settings, @Nullable PushSettings push,
+      Precondition precondition) {
+    return put(name, topicName, start, settings, push, false, true, precondition);
   }
 
   /**
@@ -162,13 +164,14 @@ public final class QueueAdmin {
    * @param holds whether such a new queue holds retention
    */
   public Put put(String name, String topicName, QueueStart start, QueueSettings settings, @Nullable PushSettings push,
-      boolean shareGroup, boolean holds) {
+      boolean shareGroup, boolean holds, Precondition precondition) {
     QueueNames.requireValid(cluster, name, shareGroup);
     TopicImage topic = validate(name, topicName, settings, push);
-    AtomicReference<@Nullable QueueDefinition> replaced = new AtomicReference<>();
+    AtomicBoolean created = new AtomicBoolean();
     QueueDefinition stored = change(AlterQueueRequest.Action.PUT, () -> {
       QueueDefinition current = QueueNames.replaced(cluster.image(), name, topic, shareGroup);
-      replaced.set(current);
+      created.set(current == null);
+      precondition.require(current);
       if (current == null && start instanceof QueueStart.AtTime time) {
         time.requirePlausible("start");
       }
@@ -177,11 +180,11 @@ public final class QueueAdmin {
       if (current == null && shareGroup) {
         next = next.forShareGroup().holdingRetention(holds);
       }
-      LossChecks.require(current, next);
+      LossChecks.require(cluster.image(), current, next);
       return new AuthorizedQueues.Found(next.ownedBy(shared.owners().ownerFor(cluster.caller(), cluster.image())),
           topicName);
     });
-    return new Put(replaced.get(),
+    return new Put(created.get(),
         withStatus(new AuthorizedQueues.Found(stored, topicName), shared.clock().millis() + STATUS_WAIT_MS),
         QueueWarnings.of(stored, cluster.image()));
   }

@@ -95,13 +95,17 @@ public final class ShareQueues {
     return new QueueStart.AtTime(Math.max(0, subscribedMs - ageMs.orElse(0)));
   }
 
-  /** Deletes a group's queue for a topic, and returns whether there was one. Requires DELETE on the group. */
+  /**
+   * Deletes a group's queue for a topic, and returns whether there was one. Requires DELETE on the group. A queue that
+   * was not created for the group is kept, because its next consumer would create it without its settings.
+   */
   public boolean delete(String group, UUID topicId) {
     MetadataImage image = imageForDeletion(group);
     QueueDefinition queue = image.queues().get(group, topicId);
     if (queue == null || queue.kind() != QueueKind.QUEUE) {
       return false;
     }
+    requireOfShareGroup(queue);
     admin.store(AlterQueueRequest.Action.DELETE, AuthorizedQueues.found(queue, image));
     return true;
   }
@@ -113,11 +117,16 @@ public final class ShareQueues {
   public int deleteAll(String group) {
     MetadataImage image = imageForDeletion(group);
     List<QueueDefinition> queues = image.queues().named(group);
-    if (!queues.stream().allMatch(QueueDefinition::ofShareGroup)) {
-      throw ErrorCode.GROUP_ID_NOT_FOUND.exception("The name " + group + " was created over HTTP. Delete it there.");
-    }
+    queues.forEach(ShareQueues::requireOfShareGroup);
     queues.forEach(queue -> admin.store(AlterQueueRequest.Action.DELETE, AuthorizedQueues.found(queue, image)));
     return queues.size();
+  }
+
+  private static void requireOfShareGroup(QueueDefinition queue) {
+    if (!queue.ofShareGroup()) {
+      throw ErrorCode.GROUP_ID_NOT_FOUND
+          .exception("The name " + queue.name() + " was created over HTTP. Delete it there.");
+    }
   }
 
   private MetadataImage imageForDeletion(String group) {

@@ -3,6 +3,7 @@ package io.ottla.broker.http.api.queue;
 import io.ottla.broker.queue.QueueStart;
 import io.ottla.broker.records.filter.RecordFilter;
 import io.ottla.common.error.ErrorCode;
+import io.ottla.common.error.OttlaException;
 import io.ottla.common.metadata.queue.QueueDefinition;
 import io.ottla.common.metadata.queue.QueueSettings;
 import io.ottla.formats.Timestamps;
@@ -69,6 +70,32 @@ final class QueueFields {
     }
     var _ = RecordFilter.parseStrictly(query);
     return query;
+  }
+
+  /**
+   * Rejects a request that would remove a delivery setting by omitting its field.
+   *
+   * @param hasRateLimit whether the request has the field, even if its value is null; likewise the other parameters
+   */
+  static void requireDeliverySettings(@Nullable QueueDefinition current, boolean hasOrdering, boolean hasFilter,
+      boolean hasRateLimit) {
+    if (current == null) {
+      return;
+    }
+    if (!hasOrdering && current.settings().ordered()) {
+      throw omitted(current, "ordering", "none");
+    }
+    if (!hasFilter && current.settings().filter() != null) {
+      throw omitted(current, "filter", "null");
+    }
+    if (!hasRateLimit && current.webhook() != null && current.webhook().rateLimitPerSecond() != null) {
+      throw omitted(current, "rate_limit_per_second", "null");
+    }
+  }
+
+  private static OttlaException omitted(QueueDefinition queue, String field, String removal) {
+    return ErrorCode.INCOMPLETE_REQUEST.exception("'" + field + "' is missing, but the " + queue.kind().label()
+        + " has this setting. To keep it, specify its value. To remove it, specify " + removal + ".");
   }
 
   static QueueStart start(String field, @Nullable Object value) {

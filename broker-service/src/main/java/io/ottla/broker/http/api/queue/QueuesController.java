@@ -14,6 +14,7 @@ import io.ottla.broker.http.api.docs.ResponseHeader;
 import io.ottla.broker.queue.AuthorizedQueues;
 import io.ottla.broker.queue.QueueAdmin;
 import io.ottla.broker.queue.QueueCall;
+import io.ottla.common.error.ErrorCode;
 import io.ottla.common.metadata.queue.QueueDefinition;
 import io.ottla.common.metadata.queue.QueueKind;
 import io.ottla.common.metadata.queue.QueueSettings;
@@ -69,7 +70,7 @@ public final class QueuesController {
           description = QueueFields.ORDERING) @Nullable String ordering,
       @Schema(description = QueueFields.FILTER) @Nullable Optional<String> filter,
       @Schema(description = "Has no effect: use `pause` and `resume`. A client can send a description's value "
-          + "back.") @Nullable Boolean paused,
+          + "back. `true` is rejected unless the queue is paused.") @Nullable Boolean paused,
       @Schema(description = "Has no effect: use the query parameter. A client can send a description's value "
           + "back.") @Nullable Boolean shareGroup,
       @Schema(description = "For restores: if false, retention does not wait for a queue that the request creates "
@@ -83,6 +84,14 @@ public final class QueuesController {
           waits, deadLetterTopic,
           (int) QueueFields.number("max_in_flight", maxInFlight, 2000, 1, 100_000), QueueFields.ordered(ordering),
           QueueFields.filter(filter == null ? null : filter.orElse(null)));
+    }
+
+    void requireApplicableTo(@Nullable QueueDefinition current) {
+      QueueFields.requireDeliverySettings(current, ordering != null, filter != null, true);
+      if (Boolean.TRUE.equals(paused) && (current == null || !current.pausedNow())) {
+        throw ErrorCode.INCOMPLETE_REQUEST
+            .exception("'paused' cannot pause a queue. Remove the field, and use the queue's endpoint 'pause'.");
+      }
     }
   }
 
@@ -159,7 +168,8 @@ public final class QueuesController {
 
   @Operation(operationId = "putQueue", summary = "Create a queue, or replace its settings", description = """
       A queue hands out the records of a topic to any number of workers, and removes nothing from the topic. Absent \
-      settings get their defaults. Queues share their names with consumer groups and subscriptions.""")
+      settings get their defaults, but a stored `ordering` or `filter` must be specified. Queues share their names \
+      with consumer groups and subscriptions.""")
   @ApiResponse(responseCode = "200", description = "The queue existed.", useReturnTypeSchema = true)
   @ApiResponse(responseCode = "201", description = "The queue was created.", useReturnTypeSchema = true)
   @ApiDoc(example = "{'topic':'orders','lease_ms':30000,'retry_ms':[1000,10000,60000,600000]}",
@@ -173,15 +183,14 @@ public final class QueuesController {
     List<String> warnings = new ArrayList<>();
     boolean holds = !Boolean.FALSE.equals(body.holdsRetention());
     QueueAdmin.Put put = queues.put(queue, topic, QueueFields.start("start", body.start()), body.settings(), null,
-        shareGroup, holds);
-    warnings.addAll(QueueResponses.removedSettings(put, body.ordering() != null, body.filter() != null, false));
+        shareGroup, holds, body::requireApplicableTo);
     int waits = body.retryMs() == null ? 0 : body.retryMs().size();
     if (waits > 1 && body.maxDeliveries() != null && waits >= body.maxDeliveries()) {
       warnings.add("'retry_ms' has " + waits + " waits, but a record is dead after " + body.maxDeliveries()
           + " deliveries. To use all waits, set 'max_deliveries' to at least " + (waits + 1) + ".");
     }
-    if (body.paused() != null && body.paused() != put.description().found().queue().pausedNow()) {
-      warnings.add("'paused' is ignored. To change it, use the queue's endpoints 'pause' and 'resume'.");
+    if (Boolean.FALSE.equals(body.paused()) && put.description().found().queue().pausedNow()) {
+      warnings.add("'paused' is ignored. To resume the queue, use its endpoint 'resume'.");
     }
     if (body.shareGroup() != null && body.shareGroup() != put.description().found().queue().ofShareGroup()) {
       warnings.add("'share_group' in the body is ignored. To set it, create the queue with the query parameter "

@@ -224,10 +224,11 @@ public final class SubscriptionsController {
   ResponseEntity<PushResource> put(QueueAdmin queues, @PathVariable String subscription,
       @RequestBody PushRequest body) {
     QueueAdmin.Put put = queues.put(subscription, QueueFields.required("topic", body.topic()),
-        QueueFields.start("start", body.start()), body.settings(), body.push());
+        QueueFields.start("start", body.start()), body.settings(), body.push(),
+        current -> QueueFields.requireDeliverySettings(current, body.ordering() != null, body.filter() != null,
+            body.rateLimitPerSecond() != null));
     PushResource saved = PushResource.of(put.description(), put.created());
-    List<String> warnings = new ArrayList<>(QueueResponses.removedSettings(put, body.ordering() != null,
-        body.filter() != null, body.rateLimitPerSecond() != null));
+    List<String> warnings = new ArrayList<>();
     if (body.headers() == null && body.headerNames() != null
         && !body.headerNames().equals(Objects.requireNonNullElse(saved.headerNames(), List.of()))) {
       warnings.add("'header_names' is ignored. To change the headers, specify 'headers'.");
