@@ -112,6 +112,7 @@ test('the list requests one page at a time, and hides internal topics', async (t
 
 test('adding partitions to the topic of an ordered queue needs a confirmation', async (t) => {
   const topic = await createTopic(t, 'ordered', 2);
+  await api('POST', `/topics/${topic}`, { records: [{ key: 'a', value: 1 }] });
   const queue = uniqueName('steps');
   await api('PUT', `/queues/${queue}`, { topic, ordering: 'key' });
 
@@ -121,6 +122,9 @@ test('adding partitions to the topic of an ordered queue needs a confirmation', 
   await dialog.getByText(`${queue} can deliver its records out of order`).waitFor();
   assert.ok(await button(dialog, 'Add partitions').isDisabled());
   await dialog.getByLabel(`Type ${topic} to confirm`).fill(topic);
+  await button(dialog, 'Add partitions').click();
+  await dialog.getByText('Cannot add partitions').waitFor();
+  await dialog.getByLabel('Also if records are unsettled').check();
   await button(dialog, 'Add partitions').click();
   await eventually(async () => assert.equal((await v3('GET', `/topics/${topic}`)).partitions_count, 3));
 });

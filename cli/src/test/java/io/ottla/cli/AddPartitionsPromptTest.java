@@ -1,5 +1,7 @@
 package io.ottla.cli;
 
+import static com.github.tomakehurst.wiremock.client.WireMock.jsonResponse;
+import static com.github.tomakehurst.wiremock.client.WireMock.notContaining;
 import static com.github.tomakehurst.wiremock.client.WireMock.okJson;
 import static com.github.tomakehurst.wiremock.client.WireMock.patch;
 import static com.github.tomakehurst.wiremock.client.WireMock.urlPathMatching;
@@ -40,6 +42,14 @@ class AddPartitionsPromptTest {
     assertThat(SERVER.getAllServeEvents()).allMatch(event -> event.getRequest().getMethod().getName().equals("GET"));
 
     assertThat(SERVER.run(new Cli(home).onTerminal().input("t\n"), alter("t")).out()).contains("3 partitions");
+  }
+
+  @Test
+  void onlyForceOverridesTheBrokersRejection() {
+    SERVER.stubFor(patch(urlPathMatching(".*/topics/t")).withRequestBody(notContaining("force"))
+        .willReturn(jsonResponse("{\"error_code\":40901,\"message\":\"Cannot add partitions.\"}", 409)));
+    assertThat(SERVER.run(new Cli(home), alter("t --yes")).exitCode()).isEqualTo(ExitCode.CONFLICT);
+    assertThat(SERVER.run(new Cli(home).onTerminal(), alter("t --force")).out()).contains("3 partitions");
   }
 
   @Test

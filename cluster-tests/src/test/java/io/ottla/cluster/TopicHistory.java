@@ -66,7 +66,7 @@ final class TopicHistory {
       switch (random.nextInt(12)) {
         case 0, 1, 2, 3 -> changeSetting();
         case 4 -> deleteRecords();
-        case 5 -> maintenance.grow(topic, ++partitions, null);
+        case 5 -> maintenance.grow(topic, ++partitions, null, false);
         case 6, 7 -> moveGroup();
         default -> produce(1 + random.nextInt(8)); // The current settings may reject some of the records.
       }

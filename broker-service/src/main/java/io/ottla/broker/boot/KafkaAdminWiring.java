@@ -14,6 +14,7 @@ import io.ottla.broker.kafka.api.admin.ReportedConfigs;
 import io.ottla.broker.kafka.api.admin.ScramApis;
 import io.ottla.broker.kafka.api.admin.TopicApis;
 import io.ottla.broker.kafka.api.admin.TopicPartitionsApi;
+import io.ottla.broker.queue.QueueAdmins;
 import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Configuration;
 import org.springframework.context.annotation.Import;
@@ -27,5 +28,10 @@ class KafkaAdminWiring {
   @Bean
   StatusAdmin.Sources statusSources(BrokerNode node) {
     return new StatusAdmin.Sources(node::logDirReports, node::quorumStatus);
+  }
+
+  @Bean
+  TopicApis.PartitionPolicy partitionPolicy(QueueAdmins queues) {
+    return (context, topic, total) -> queues.forClient(context).keyOrderGuard().requireDrained(topic, total);
   }
 }

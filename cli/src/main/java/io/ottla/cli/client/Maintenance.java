@@ -80,10 +80,18 @@ public final class Maintenance {
     checked(reply, topic);
   }
 
-  /** Increases a topic's partition count to the given total. */
-  public JsonNode grow(String topic, @Nullable Integer partitions, @Nullable Integer replicationFactor) {
+  /**
+   * Increases a topic's partition count to the given total.
+   *
+   * @param force whether to add partitions although an ordered queue has a backlog
+   */
+  public JsonNode grow(String topic, @Nullable Integer partitions, @Nullable Integer replicationFactor, boolean force) {
     ObjectNode body = Json.object().put("partitions_count", partitions).put("replication_factor", replicationFactor);
-    return checked(client.write("PATCH", topicPath(topic), body.removeNulls()), topic).json();
+    Reply reply = client.write("PATCH", topicPath(topic), body.removeNulls());
+    if (force && reply.status() == 409) { // a broker of release 0.4.0 does not know the field, and does not need it
+      reply = client.write("PATCH", topicPath(topic), body.put("force", true));
+    }
+    return checked(reply, topic).json();
   }
 
   // ---- partitions

@@ -44,7 +44,7 @@ final class DependentQueues {
     List<String> ordered = new ArrayList<>();
     for (QueueClient.Kind kind : QueueClient.Kind.values()) {
       Reply reply = client.read("/" + kind.plural(), ClusterClient.JSON);
-      if (reply.ok()) { // otherwise, the broker's warning follows the change
+      if (reply.ok()) { // otherwise, only the broker checks for a backlog
         reply.json().path(kind.plural()).valueStream()
             .filter(queue -> topic.equals(queue.path("topic").textValue())
                 && queue.path(QueueClient.ORDERING).asText().equals("key"))

@@ -231,6 +231,9 @@ public final class TopicsCommand extends CommandGroup {
     @Option(names = {"-y", "--yes"},
         description = "On a terminal, do not prompt before adding partitions to the topic of an ordered queue.")
     private boolean yes;
+    @Option(names = "--force",
+        description = "Add partitions although an ordered queue has unsettled records, which new records can overtake.")
+    private boolean force;
 
     @Override
     public Integer call() {
@@ -244,7 +247,7 @@ public final class TopicsCommand extends CommandGroup {
         throw new CommandFailure(ExitCode.USAGE, "--dry-run applies only to settings and cannot be combined with "
             + (partitions == null ? "--replication-factor" : "--partitions"));
       }
-      if (partitions != null && !yes && console().terminals().in() && console().terminals().err()) {
+      if (partitions != null && !yes && !force && console().terminals().in() && console().terminals().err()) {
         String reordering = DependentQueues.describeReordering(client(), topic);
         if (!reordering.isEmpty()) {
           Confirmation.require(console(), topic, "not changing " + topic, reordering);
@@ -275,7 +278,7 @@ public final class TopicsCommand extends CommandGroup {
 
     private void grow(Maintenance maintenance, boolean settings) {
       try {
-        maintenance.grow(topic, partitions, replicationFactor);
+        maintenance.grow(topic, partitions, replicationFactor, force);
       } catch (CommandFailure failure) {
         if (!settings) {
           throw failure;

@@ -130,6 +130,8 @@ public enum ErrorCode {
   TOPIC_SCHEMA_CONFLICT(Outcome.REFUSED, false),
   /** The cluster setting {@code delete.topic.enable} is false. */
   TOPIC_DELETION_DISABLED(Outcome.REFUSED, false),
+  /** More partitions would let new records overtake the unsettled records of an ordered queue. */
+  ORDERED_BACKLOG(Outcome.REFUSED, false),
   /** No queue or subscription has this name. */
   QUEUE_NOT_FOUND(Outcome.REFUSED, false),
   /** The name belongs to a consumer group, or to a queue or subscription of another kind or topic. */

@@ -32,11 +32,16 @@ export function addPartitions({ topic_name: name, partitions_count: current }, o
       html`<input name="partitions" type="number" min=${current + 1} value=${current + 1} required />`,
       `The topic has ${plural(current, 'partition')}. The number cannot be reduced later.`,
     )}
-    ${callout('warn', `A key may then map to a different partition, so ${effect}`)}`,
+    ${callout('warn', `A key may then map to a different partition, so ${effect}`)}
+    ${
+      ordered.length > 0
+        ? html`<label class="check"><input type="checkbox" name="force" />Also if records are unsettled</label>`
+        : nothing
+    }`,
     call: (values) => ({
       method: 'PATCH',
       path: v3(path`/topics/${name}`),
-      json: { partitions_count: Number(values.partitions) },
+      json: { partitions_count: Number(values.partitions), force: values.force ? true : undefined },
     }),
     fieldOf: () => 'partitions',
     done: (topic) => `The topic ${name} now has ${plural(topic.partitions_count, 'partition')}.`,

@@ -316,17 +316,19 @@ class QueueAccessApiTest {
   }
 
   @Test
-  void addedPartitionsNameAnOrderedQueueOnlyToClientsThatMayDescribeIt() throws Exception {
+  void anOrderedBacklogPreventsMorePartitionsAndIsNamedOnlyToClientsThatMayDescribeIt() throws Exception {
     createQueues();
     grant(Stream.of("ALTER:TOPIC:work"));
     String grow = "PATCH /v3/clusters/c1/topics/work";
     String body = "{\"partitions_count\":2}";
-    assertThat(as("admin", grow, body).headers().allValues("Warning")).isEmpty();
+    QueueFixtures.append(server.cluster, 1);
+    assertThat(outcome(as("admin", grow, body))).isEqualTo("200");
 
     json(as("admin", "PUT /queues/jobs", "{\"topic\":\"work\",\"ordering\":\"key\"}"));
-    assertThat(as("admin", grow, body).headers().allValues("Warning")).singleElement().asString()
-        .contains("so queue jobs can deliver a key's new records before");
-    assertThat(as("bob", grow, body).headers().allValues("Warning")).singleElement().asString().doesNotContain("jobs");
+    assertThat(outcome(as("admin", grow, body))).isEqualTo("409/40901");
+    assertThat(as("admin", grow, body).body()).contains("queue jobs has unsettled records");
+    assertThat(as("bob", grow, body).body()).contains("has unsettled records").doesNotContain("jobs");
+    assertThat(outcome(as("bob", grow, body.replace("}", ",\"force\":true}")))).isEqualTo("200");
 
     TopicImage work = server.cluster.image().topic("work").orElseThrow();
     server.cluster.change(List.of(new MetadataRecord.PartitionRecord(work.id(), 1, work.partitions().getFirst())));

@@ -131,6 +131,28 @@ class QueueProgressApiTest {
   }
 
   @Test
+  void aTopicGetsMorePartitionsOnlyAfterItsOrderedQueuesAreDrained() throws Exception {
+    String topic = "/v3/clusters/c1/topics/work";
+    json(send("PUT", QUEUE, SETTINGS + ",'ordering':'key'}"));
+    json(send("PUT", "/queues/unordered", SETTINGS + "}"));
+    assertThat(outcome(send("PATCH", topic, "{'partitions_count':2}"))).isEqualTo("200");
+
+    append(cluster, 1);
+    JsonNode leased = receive(1);
+    cluster.changes.clear();
+    assertThat(outcome(send("PATCH", topic, "{'partitions_count':2,'replication_factor':3}"))).isEqualTo("409/40901");
+    assertThat(cluster.changes).isEmpty();
+
+    json(send("POST", QUEUE + "/ack", "{" + receipts(leased) + "}"));
+    assertThat(outcome(send("PATCH", topic, "{'partitions_count':2}"))).isEqualTo("200");
+
+    cluster.queues.setFailing(true);
+    HttpResponse<String> unknown = send("PATCH", topic, "{'partitions_count':2}");
+    assertThat(outcome(unknown)).isEqualTo("409/40901");
+    assertThat(unknown.body()).contains("may have unsettled records");
+  }
+
+  @Test
   void aCheckpointRestoresTheUnsettledRecordsAndTheDeadLetters() throws Exception {
     append(cluster, 4);
     send("PUT", QUEUE, SETTINGS + "}");

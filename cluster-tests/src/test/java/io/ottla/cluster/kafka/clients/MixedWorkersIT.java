@@ -8,6 +8,7 @@ import static org.apache.kafka.clients.consumer.AcknowledgeType.ACCEPT;
 import static org.apache.kafka.clients.consumer.AcknowledgeType.REJECT;
 import static org.apache.kafka.clients.consumer.AcknowledgeType.RELEASE;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.MissingNode;
@@ -20,10 +21,12 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.Stream;
+import org.apache.kafka.clients.admin.NewPartitions;
 import org.apache.kafka.clients.admin.RecordsToDelete;
 import org.apache.kafka.clients.consumer.ConsumerRecord;
 import org.apache.kafka.clients.producer.ProducerRecord;
 import org.apache.kafka.common.TopicPartition;
+import org.apache.kafka.common.errors.PolicyViolationException;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -56,6 +59,9 @@ class MixedWorkersIT {
     var records = member.next();
     assertThat(deliveries(records)).containsExactly("b1#1");
     assertThat(post("/receive", Map.of())).isEmpty();
+    assertThatThrownBy(
+        () -> cluster.admin().createPartitions(Map.of(group.topic, NewPartitions.increaseTo(2))).all().get())
+        .hasCauseInstanceOf(PolicyViolationException.class).hasMessageContaining("--force");
 
     member.settle(records, RELEASE);
     JsonNode retried = receive("b1#2");
@@ -156,7 +162,8 @@ class MixedWorkersIT {
 
   private void createQueue(Map<String, ?> added) throws Exception {
     cluster.create(group.topic, 1);
-    Map<String, Object> settings = new HashMap<>(Map.of("topic", group.topic, "lease_ms", 120_000, "retry_delay_ms", 0));
+    Map<String, Object> settings =
+        new HashMap<>(Map.of("topic", group.topic, "lease_ms", 120_000, "retry_delay_ms", 0));
     settings.putAll(added);
     Result created = HTTP.send("PUT", url(), settings, Map.of(), ClientProcess.LIMIT);
     assertThat(Http.text(created)).startsWith("201 ");

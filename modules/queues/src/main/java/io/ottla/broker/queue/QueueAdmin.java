@@ -106,6 +106,10 @@ public final class QueueAdmin {
     return new ShareOffsets(this, queues, cluster);
   }
 
+  public KeyOrderGuard keyOrderGuard() {
+    return new KeyOrderGuard(queues, cluster, records);
+  }
+
   public Described describe(QueueKind kind, String name) {
     AuthorizedQueues.Found found = queues.find(kind, name, AclOperation.DESCRIBE);
     return described(found, queues.status(found, () -> {}));

@@ -11,10 +11,13 @@ import io.ottla.common.metadata.settings.GroupConfigs;
 import io.ottla.common.security.AclOperation;
 import io.ottla.common.security.access.Audit;
 import java.util.List;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /** The rules for the names and topics of queues. The name of a share group's queue can be any group id. */
 final class QueueNames {
+  private static final int MAX_SHOWN = 5;
+
   private QueueNames() {
   }
 
@@ -59,6 +62,18 @@ final class QueueNames {
     if (image.isInternal(topic)) {
       throw ErrorCode.INCOMPLETE_REQUEST.exception("Topic " + topic.name() + " is internal and cannot have queues.");
     }
+  }
+
+  /** Lists queues in a message, which names only those that the client may describe. */
+  static String shown(AuthorizedAdmin cluster, List<QueueDefinition> all) {
+    List<QueueDefinition> shown = all.stream()
+        .filter(queue -> cluster.allowsOnGroup(AclOperation.DESCRIBE, queue.name())).limit(MAX_SHOWN).toList();
+    int others = all.size() - shown.size();
+    if (shown.isEmpty()) {
+      return others <= 1 ? "a queue or subscription" : others + " queues or subscriptions";
+    }
+    return shown.stream().map(queue -> queue.kind().label() + " " + queue.name()).collect(Collectors.joining(", "))
+        + (others == 0 ? "" : " and " + others + " more");
   }
 
   /** Returns a queue's name as the value of a field in a log line, quoted unless it is also a valid topic name. */

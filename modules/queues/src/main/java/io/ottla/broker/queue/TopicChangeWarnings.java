@@ -23,17 +23,15 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.function.LongFunction;
 import java.util.function.LongSupplier;
-import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Warns the client of one request that its change of a topic makes queues lose or reorder records. An instance must
- * be created before the change. A warning names only the queues that the client may describe. Methods block.
+ * Warns the client of one request that its change of a topic makes queues lose records. An instance must be created
+ * before the change. A warning names only the queues that the client may describe. Methods block.
  */
 public final class TopicChangeWarnings {
-  private static final int MAX_NAMES = 5;
   /** The age of a backlog is checked in at most this many partitions. */
   private static final int AGE_PARTITIONS = 32;
 
@@ -65,14 +63,6 @@ public final class TopicChangeWarnings {
           + "deliveries stop when they reach max_in_flight. Create the topic again, or change dead_letter_topic.");
     }
     return warnings;
-  }
-
-  /** Returns the warnings for a topic that has got more partitions. */
-  public List<String> ofAddedPartitions(TopicImage topic) {
-    List<QueueDefinition> ordered = cluster.image().queuesByTopic().orderedOf(topic.id());
-    return ordered.isEmpty() ? List.of()
-        : List.of("Keys can now map to other partitions, so " + names(ordered) + " can deliver a key's new records "
-            + "before its older ones. To keep the order, stop the producers until the older records are settled.");
   }
 
   /**
@@ -165,13 +155,6 @@ public final class TopicChangeWarnings {
   }
 
   private String names(List<QueueDefinition> all) {
-    List<QueueDefinition> shown = all.stream()
-        .filter(queue -> cluster.allowsOnGroup(AclOperation.DESCRIBE, queue.name())).limit(MAX_NAMES).toList();
-    int others = all.size() - shown.size();
-    if (shown.isEmpty()) {
-      return others == 1 ? "a queue or subscription" : others + " queues or subscriptions";
-    }
-    return shown.stream().map(queue -> queue.kind().label() + " " + queue.name()).collect(Collectors.joining(", "))
-        + (others == 0 ? "" : " and " + others + " more");
+    return QueueNames.shown(cluster, all);
   }
 }

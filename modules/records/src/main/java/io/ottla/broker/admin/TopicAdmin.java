@@ -115,11 +115,10 @@ public final class TopicAdmin {
     return name;
   }
 
-  /** Increases the number of partitions to {@code total}, and returns the topic as it was before. */
-  public TopicImage addPartitions(String topic, int total) {
-    TopicImage before = describe(topic);
+  /** Increases the number of partitions to {@code total}. */
+  public void addPartitions(String topic, int total) {
+    describe(topic);
     addPartitions(topic, total, null, false);
-    return before;
   }
 
   /** @param assignments the replicas of each new partition, or null to let the controller place them */

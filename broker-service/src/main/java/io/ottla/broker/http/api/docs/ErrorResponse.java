@@ -50,8 +50,9 @@ public enum ErrorResponse {
       "This endpoint returns application/json, which the Accept header does not allow."),
   TOO_SLOW("The body took too long to arrive.", ErrorCode.CLIENT_TOO_SLOW, "The request body could not be read."),
   CONFLICT("The cluster's current state does not allow the change (40901): the preferred leader is not in sync, "
-      + "only the brokers to be removed have all records, the broker is in service, topic deletion is disabled, or "
-      + "a node does not support the metadata level. Or the topic is a mirror topic (40918).", ErrorCode.BROKER_IN_USE,
+      + "only the brokers to be removed have all records, the broker is in service, topic deletion is disabled, an "
+      + "ordered queue has a backlog, or a node does not support the metadata level. Or the topic is a mirror topic "
+      + "(40918).", ErrorCode.BROKER_IN_USE,
       "Broker 103 is in service; decommission it, then stop it."),
   CONSUMER_CONFLICT("The name is in use (40902). Or the state of the consumer or its group does not allow the "
       + "request (40903): the consumer has no subscription, the partition is not assigned to it, another poll is in "

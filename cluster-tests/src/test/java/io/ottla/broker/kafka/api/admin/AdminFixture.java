@@ -123,8 +123,9 @@ final class AdminFixture implements BrokerView, AdminGateway {
     AdminCalls calls = new AdminCalls(admin, () -> msPerRequest * requests.size());
     ReportedConfigs reported = new ReportedConfigs(node);
     StatusAdmin.Sources sources = new StatusAdmin.Sources(AdminFixture::logDirs, AdminFixture::quorum);
-    Stream.of(new MetadataApis(calls), new TopicApis(calls, reported), new ConfigApis(calls, reported),
-        new TopicPartitionsApi(calls), new ConfigResourcesApi(calls), new AclApis(calls),
+    Stream.of(new MetadataApis(calls), new TopicApis(calls, reported, (_, _, _) -> {}),
+        new ConfigApis(calls, reported), new TopicPartitionsApi(calls), new ConfigResourcesApi(calls),
+        new AclApis(calls),
         new QuotaApis(calls), new PartitionApis(calls), new LogDirApis(calls, sources), new ClusterApis(calls, sources))
         .flatMap(family -> family.apis().stream()).forEach(api -> apis.put(api.key(), api));
 

@@ -103,7 +103,9 @@ public final class TopicRequests {
       @Schema(description = "The new total number of partitions.")
       @Nullable Integer partitionsCount,
       @Schema(description = "The new number of replicas of each partition. Needs `ALTER` on the cluster.")
-      @Nullable Integer replicationFactor) {
+      @Nullable Integer replicationFactor,
+      @Schema(description = "Adds the partitions although an ordered queue of the topic has unsettled records.")
+      @Nullable Boolean force) {
 
     @JsonIgnore
     @AssertTrue(message = "'partitions_count' is missing. Specify it, 'replication_factor', or both.")

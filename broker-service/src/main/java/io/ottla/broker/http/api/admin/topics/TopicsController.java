@@ -5,10 +5,12 @@ import io.ottla.broker.admin.TopicAdmin;
 import io.ottla.broker.http.api.MediaTypes;
 import io.ottla.broker.http.api.Warnings;
 import io.ottla.broker.http.api.docs.ApiDoc;
+import io.ottla.broker.http.api.docs.ErrorResponse;
 import io.ottla.broker.http.api.v3.Collection;
 import io.ottla.broker.http.api.v3.Resources;
 import io.ottla.broker.http.api.v3.Resources.Link;
 import io.ottla.broker.http.api.v3.Resources.Metadata;
+import io.ottla.broker.queue.QueueAdmin;
 import io.ottla.broker.queue.TopicChangeWarnings;
 import io.ottla.common.metadata.TopicImage;
 import io.ottla.common.wire.admin.CreateTopicRequest;
@@ -95,24 +97,28 @@ public final class TopicsController {
       description = "Both numbers can only increase. With more partitions, a key may map to a different partition. "
           + "The controller adds replicas in the background.")
   @ApiResponse(responseCode = "200", description = "The topic after the change.")
-  @ApiDoc(example = "{'partitions_count':6}")
+  @ApiDoc(example = "{'partitions_count':6}", errors = ErrorResponse.CONFLICT)
   @PatchMapping("/{topic}")
-  ResponseEntity<TopicResource> grow(TopicAdmin topics, TopicChangeWarnings queues, Resources at,
+  TopicResource grow(TopicAdmin topics, QueueAdmin queues, Resources at,
       @PathVariable String topic, @Valid @RequestBody TopicRequests.Grow body) {
     TopicImage before = topics.describe(topic);
     Integer partitions = body.partitionsCount();
     Integer factor = body.replicationFactor();
+    if (partitions != null && !Boolean.TRUE.equals(body.force())) {
+      queues.keyOrderGuard().requireDrained(topic, partitions);
+    }
     if (factor != null) {
       if (partitions != null) {
         topics.addPartitions(topic, partitions, null, true); // an invalid count must leave the factor unchanged
       }
       topics.raiseReplicationFactor(topic, factor);
     }
-    List<String> warnings =
-        partitions == null ? List.of() : queues.ofAddedPartitions(topics.addPartitions(topic, partitions));
-    return ResponseEntity.ok().headers(Warnings.headers(warnings)).body(resource(at, topic, topics.isInternal(before),
+    if (partitions != null) {
+      topics.addPartitions(topic, partitions);
+    }
+    return resource(at, topic, topics.isInternal(before),
         Objects.requireNonNullElse(factor, before.partitions().getFirst().target().size()),
-        Objects.requireNonNullElse(partitions, before.partitions().size())));
+        Objects.requireNonNullElse(partitions, before.partitions().size()));
   }
 
   @Operation(operationId = "deleteTopic", tags = "Topics", summary = "Delete a topic with all its records")

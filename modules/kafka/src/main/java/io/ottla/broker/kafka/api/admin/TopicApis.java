@@ -5,6 +5,7 @@ import io.ottla.broker.admin.ConfigAdmin;
 import io.ottla.broker.admin.TopicAdmin;
 import io.ottla.broker.kafka.api.KafkaApi;
 import io.ottla.broker.kafka.api.KafkaCall;
+import io.ottla.broker.security.RequestContext;
 import io.ottla.common.error.ErrorCode;
 import io.ottla.common.security.AclOperation;
 import io.ottla.common.wire.admin.CreateTopicRequest;
@@ -43,9 +44,17 @@ public final class TopicApis implements KafkaApi.Family {
 
   private final AdminCalls calls;
   private final ReportedConfigs reported;
+  private final PartitionPolicy policy;
 
-  public TopicApis(AdminCalls calls, ReportedConfigs reported) {
+  /** Decides whether a topic may get more partitions. Blocks. */
+  public interface PartitionPolicy {
+    /** Throws if the topic must not have this many partitions. */
+    void require(RequestContext context, String topic, int total);
+  }
+
+  public TopicApis(AdminCalls calls, ReportedConfigs reported, PartitionPolicy policy) {
     this.calls = calls;
+    this.policy = policy;
     this.reported = reported;
   }
 
@@ -140,6 +149,7 @@ public final class TopicApis implements KafkaApi.Family {
     return new CreatePartitionsResponse(new CreatePartitionsResponseData()
         .setResults(
             calls.eachOfBulk(call, request.data().topics(), topic -> topic.name(), topic -> {
+              policy.require(call.context(), topic.name(), topic.count());
               topics.addPartitions(topic.name(), topic.count(), topic.assignments() == null
                   ? null
                   : topic.assignments().stream().map(CreatePartitionsAssignment::brokerIds).toList(),
