@@ -51,7 +51,7 @@ final class ChunkCache implements AutoCloseable {
         limits.maxChunks(), ChunkFiles.Stored::length, stored -> ChunkFiles.delete(stored.path()), pins::isPinned),
         scheduler, limits.retryMs(), reporter);
     this.cleanup = scheduler.newPool("ottla-remote-cache", 1);
-    cleanup.execute(files::deleteOld); // a slow disk must not delay the broker's start
+    cleanup.execute(files::prepare); // a slow disk must not delay the broker's start
   }
 
   Chunk chunkAt(RemoteObject object, long position) {

@@ -3,6 +3,7 @@ package io.ottla.broker.remote.read;
 import io.ottla.broker.remote.bucket.BucketException;
 import io.ottla.broker.remote.bucket.BucketException.Reason;
 import io.ottla.broker.remote.format.ObjectMeta;
+import io.ottla.common.disk.DirectoryMode;
 import java.io.EOFException;
 import java.io.IOException;
 import java.io.InputStream;
@@ -13,6 +14,9 @@ import java.nio.file.DirectoryStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
+import java.nio.file.attribute.FileAttribute;
+import java.nio.file.attribute.PosixFilePermissions;
+import java.util.Set;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.zip.CRC32C;
 import org.slf4j.Logger;
@@ -25,6 +29,9 @@ import org.slf4j.LoggerFactory;
 final class ChunkFiles {
   private static final Logger LOG = LoggerFactory.getLogger(ChunkFiles.class);
   private static final String SUFFIX = ".chunk";
+  /** Protects the records even in a shared directory, whose mode the broker cannot change. */
+  private static final FileAttribute<?> OWNER_ONLY =
+      PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rw-------"));
   /** Small enough for the CPU's cache. The JDK also keeps a direct buffer of this size for each thread. */
   private static final int COPY_BYTES = 128 * 1024;
 
@@ -39,13 +46,17 @@ final class ChunkFiles {
     this.directory = directory;
   }
 
-  /** Deletes the chunks of earlier processes, unless that is done. Other files stay, in case of a wrong setting. */
-  void deleteOld() {
+  /**
+   * Closes an existing directory to other accounts and deletes the chunks of earlier processes, unless that is done.
+   * Other files stay, in case of a wrong setting.
+   */
+  void prepare() {
     if (emptied) {
       return;
     }
     synchronized (this) {
       if (!emptied && Files.isDirectory(directory)) {
+        DirectoryMode.restrictOrWarn(directory);
         try (DirectoryStream<Path> files = Files.newDirectoryStream(directory, "*" + SUFFIX)) {
           files.forEach(ChunkFiles::delete);
         } catch (IOException | RuntimeException e) {
@@ -63,14 +74,15 @@ final class ChunkFiles {
    * @throws UncheckedIOException if the file cannot be written
    */
   Stored write(Chunk chunk, InputStream in, ObjectMeta meta) {
-    deleteOld();
+    prepare();
     Path path = directory.resolve(names.incrementAndGet() + SUFFIX);
     boolean complete = false;
     try {
       if (!Files.isDirectory(directory)) {
         Files.createDirectories(directory);
+        DirectoryMode.restrictOrWarn(directory);
       }
-      try (FileChannel file = FileChannel.open(path, StandardOpenOption.CREATE, StandardOpenOption.WRITE)) {
+      try (FileChannel file = FileChannel.open(path, Set.of(StandardOpenOption.CREATE, StandardOpenOption.WRITE), OWNER_ONLY)) {
         copy(chunk, in, meta, file);
       }
       complete = true;

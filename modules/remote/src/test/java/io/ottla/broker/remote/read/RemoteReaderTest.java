@@ -26,6 +26,7 @@ import java.io.IOException;
 import java.io.RandomAccessFile;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.attribute.PosixFilePermissions;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
@@ -310,6 +311,22 @@ class RemoteReaderTest {
     scheduler.runAll();
     assertThat(old).doesNotExist();
     assertThat(other).exists();
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void otherAccountsCannotReadTheCache(boolean existed) throws IOException {
+    if (existed) {
+      Files.setPosixFilePermissions(Files.createDirectories(cache()), PosixFilePermissions.fromString("rwxr-xr-x"));
+    }
+    start(1 << 20, 128, 1_000);
+    assertReadsAll(BULK, () -> {});
+
+    assertThat(Files.getPosixFilePermissions(cache())).isEqualTo(PosixFilePermissions.fromString("rwx------"));
+    try (Stream<Path> files = Files.list(cache())) {
+      assertThat(Files.getPosixFilePermissions(files.findFirst().orElseThrow()))
+          .isEqualTo(PosixFilePermissions.fromString("rw-------"));
+    }
   }
 
   @Test
