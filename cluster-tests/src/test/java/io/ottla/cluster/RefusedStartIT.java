@@ -39,6 +39,11 @@ class RefusedStartIT {
   }
 
   @Test
+  void aLogLevelThatExposesCredentials() throws Exception {
+    assertThat(refusal("--logging.level.org.apache.coyote=trace")).contains("coyote=trace would log credentials");
+  }
+
+  @Test
   void aPortInUse() throws Exception {
     try (ServerSocket taken = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
       assertThat(refusal("--management.server.address=127.0.0.1", "--management.server.port=" + taken.getLocalPort()))

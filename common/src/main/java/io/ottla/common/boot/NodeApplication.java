@@ -123,7 +123,8 @@ public final class NodeApplication {
     }
     context.getBeanFactory().registerSingleton("nodeConfig", config);
     LoggingSystem logging = LoggingSystem.get(source.getClassLoader());
-    LibraryLogLevels.warnOfUnsafeLevels(logging);
+    ConfigException.throwIfAny(LibraryLogLevels.problems(context.getEnvironment()));
+    LibraryLogLevels.limit(logging);
     context.getBeanFactory().registerSingleton("clusterSettingsListener",
         new ClusterSettingsListener(logging, NodeSettings.specified(config, context.getEnvironment())));
     // The management server creates its own Spring environment, which would otherwise read all environment variables.

@@ -1,6 +1,7 @@
 package io.ottla.common.boot;
 
 import io.ottla.common.config.NodeSettings;
+import java.util.ArrayList;
 import java.util.List;
 import org.springframework.boot.context.event.ApplicationEnvironmentPreparedEvent;
 import org.springframework.boot.context.logging.LoggingApplicationListener;
@@ -21,7 +22,8 @@ final class SettingsCheck implements ApplicationListener<ApplicationEnvironmentP
 
   @Override
   public void onApplicationEvent(ApplicationEnvironmentPreparedEvent event) {
-    List<String> problems = NodeSettings.problems(event.getEnvironment());
+    List<String> problems = new ArrayList<>(NodeSettings.problems(event.getEnvironment()));
+    problems.addAll(LibraryLogLevels.problems(event.getEnvironment()));
     problems.forEach(problem -> System.err.println("ottla: " + problem));
     System.exit(problems.isEmpty() ? 0 : EXIT_INVALID);
   }

@@ -11,7 +11,7 @@ public final class ConfigException extends RuntimeException {
   }
 
   /** Throws unless the list is empty. The message has one line for each problem. */
-  static void throwIfAny(List<String> problems) {
+  public static void throwIfAny(List<String> problems) {
     if (!problems.isEmpty()) {
       throw new ConfigException(String.join("\n", problems));
     }

@@ -39,7 +39,7 @@ public final class LogLevels {
   }
 
   /** Returns whether the logger's level can apply to other code than Ottla's. */
-  public static boolean belongsToLibraries(String logger) {
+  private static boolean belongsToLibraries(String logger) {
     return !logger.equals(AUDIT) && !(logger + ".").startsWith("io.ottla.");
   }
 
