@@ -36,7 +36,7 @@ class SingleNodeContainerTest {
     assertThat(config.published(config.listener("CLIENT"))).as("URLs follow the request's Host").isNull();
     assertThat(config.kafkaListeners()).containsExactly(new Listener("KAFKA", "0.0.0.0", 9092));
     assertThat(config.advertised("KAFKA")).isEqualTo(new Listener("KAFKA", "localhost", 9092));
-    assertThat(settings()).containsEntry("http.allowed.hosts", "localhost");
+    assertThat(config.managementHost()).isEqualTo("0.0.0.0");
   }
 
   @Test

@@ -10,13 +10,13 @@ import io.ottla.broker.http.api.RejectionMetricsFilter;
 import io.ottla.broker.metrics.RequestTimers;
 import io.ottla.common.config.Listener;
 import io.ottla.common.config.NodeConfig;
+import io.ottla.common.http.AllowedHosts;
 import io.ottla.common.http.PemBundles;
 import io.ottla.common.memory.HeapRegions;
 import io.ottla.common.memory.MemoryBudget;
 import jakarta.servlet.Filter;
 import java.util.Comparator;
 import java.util.List;
-import java.util.stream.Stream;
 import org.springframework.beans.factory.ObjectProvider;
 import org.springframework.boot.ssl.SslBundles;
 import org.springframework.boot.web.servlet.FilterRegistrationBean;
@@ -61,9 +61,7 @@ class ClientFilterWiring {
 
   @Bean
   FilterRegistrationBean<AllowedHostsFilter> allowedHostsFilter(NodeConfig config) {
-    List<String> ownNames = Stream
-        .concat(Stream.of(config.hostName()), config.advertised().stream().map(Listener::host)).toList();
-    return early(new AllowedHostsFilter(config.proxies().allowedHosts(), ownNames,
+    return early(new AllowedHostsFilter(new AllowedHosts(config),
         ClientApiWiring.byPort(config, (at, _) -> config.allowedOrigins(at))), config.security().anonymousAllowed());
   }
 

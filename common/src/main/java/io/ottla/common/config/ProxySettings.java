@@ -13,10 +13,9 @@ public record ProxySettings(
         + "`Forwarded`. No proxy is trusted by default, not even on loopback.")
     List<AddressRange> trusted,
     @Name("http.allowed.hosts") @DefaultValue
-    @Doc("Host names under which browsers may use a listener that has neither TLS nor authentication: "
-        + "`kafka.example.com`, `*.example.com`, or `*`. When empty, only connections to a loopback address are "
-        + "checked. "
-        + "IP addresses, `localhost` and advertised names are always allowed.")
+    @Doc("Host names under which browsers may use the management port, and a listener that has neither TLS nor "
+        + "authentication: `kafka.example.com`, `*.example.com`, or `*`. IP addresses, `localhost`, this host's name "
+        + "and advertised names are always allowed.")
     List<String> allowedHosts) {
   // @formatter:on
 

@@ -55,8 +55,8 @@ final class CallerCheck {
   /** Authenticates a request. Returns the response that the handler must use, or null if one has already been sent. */
   @Nullable
   HttpServletResponse admit(HttpServletRequest request, HttpServletResponse response) throws NodeAuthException {
-    if (request.getHeader("Origin") != null) {
-      // No node sends this header. Without secrets, a web page could otherwise post to a node on its visitor's machine.
+    if (AllowedHosts.isBrowser(request)) {
+      // Without secrets, a web page could otherwise change a node or, through DNS rebinding, read its metadata.
       throw new NodeAuthException(NodeAuthFailure.NO_CREDENTIAL);
     }
     if (!credentials.present()) {

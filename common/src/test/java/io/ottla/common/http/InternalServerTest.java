@@ -9,6 +9,8 @@ import java.util.List;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** What other nodes, or strangers, send that is no proper HTTP. */
 @Tag("tomcat")
@@ -30,13 +32,14 @@ class InternalServerTest {
     }
   }
 
-  @Test
-  void aWebPageCannotPostToANodeWithoutSecrets() throws Exception {
+  @ParameterizedTest
+  @ValueSource(strings = {"Origin: null", "User-Agent: Mozilla/5.0 (X11) AppleWebKit/537.36"})
+  void aWebPageCannotUseANodeWithoutSecrets(String header) throws Exception {
     try (InternalServer server = InternalServer.start("127.0.0.1", 0).route("POST", "/x",
         (request, response) -> InternalExchange.reply(response, List.of()));
         Socket socket = new Socket(InetAddress.getLoopbackAddress(), server.port())) {
       socket.setSoTimeout(10_000);
-      socket.getOutputStream().write("POST /x HTTP/1.1\r\nHost: a\r\nOrigin: null\r\nConnection: close\r\n\r\n"
+      socket.getOutputStream().write(("POST /x HTTP/1.1\r\nHost: a\r\n" + header + "\r\nConnection: close\r\n\r\n")
           .getBytes(StandardCharsets.US_ASCII));
       assertThat(new String(socket.getInputStream().readAllBytes(), StandardCharsets.UTF_8)).startsWith("HTTP/1.1 401");
     }

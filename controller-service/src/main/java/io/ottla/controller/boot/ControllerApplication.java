@@ -8,6 +8,7 @@ import io.ottla.common.config.Role;
 import io.ottla.common.fault.NodeFaults;
 import io.ottla.common.http.FaultEndpoints;
 import io.ottla.common.http.InternalServer;
+import io.ottla.common.http.ManagementHostFilter;
 import io.ottla.common.http.NodeCredentials;
 import io.ottla.common.http.PemBundles;
 import io.ottla.common.time.MonotonicClock;
@@ -72,6 +73,12 @@ public class ControllerApplication {
   @Lazy
   NodeFaults nodeFaults(NodeConfig config, InternalServer server) {
     return FaultEndpoints.install(config.faults(), server);
+  }
+
+  /** A controller's only Spring web server is the management server. */
+  @Bean
+  ManagementHostFilter managementHostFilter(NodeConfig config) {
+    return new ManagementHostFilter(config);
   }
 
   @Bean

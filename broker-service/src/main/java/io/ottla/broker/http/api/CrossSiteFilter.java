@@ -1,6 +1,7 @@
 package io.ottla.broker.http.api;
 
 import io.ottla.common.error.ErrorCode;
+import io.ottla.common.http.AllowedHosts;
 import io.ottla.common.error.OttlaException;
 import jakarta.servlet.FilterChain;
 import jakarta.servlet.ServletException;
@@ -93,7 +94,7 @@ public final class CrossSiteFilter extends HttpFilter implements HandlerIntercep
     if (mode != null) {
       return mode.equals("no-cors");
     }
-    return AllowedHostsFilter.isBrowser(request) && request.getHeader("Accept-Language") != null
+    return AllowedHosts.isBrowser(request) && request.getHeader("Accept-Language") != null
         && request.getHeader(SessionCookies.CSRF_HEADER) == null
         && !OwnOrigin.matches(request, originOf(request.getHeader("Referer")));
   }

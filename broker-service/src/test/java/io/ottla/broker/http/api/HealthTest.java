@@ -3,9 +3,12 @@ package io.ottla.broker.http.api;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.ottla.broker.lifecycle.BrokerState;
+import java.net.InetAddress;
+import java.net.Socket;
 import java.net.URI;
 import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
+import java.nio.charset.StandardCharsets;
 import java.util.List;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -82,6 +85,18 @@ class HealthTest {
     assertThat(response.statusCode()).isEqualTo(200);
     assertThat(response.body()).contains("\"registration\":{\"status\":\"UP\"").contains("\"brokerEpoch\":7")
         .contains("\"replicas\":{\"status\":\"UP\"").contains("\"leaders\":1").doesNotContain("diskSpace");
+  }
+
+  @ParameterizedTest
+  @CsvSource({"page.example, Mozilla/5.0 Gecko/2010, 403", "localhost, Mozilla/5.0 Gecko/2010, 200",
+      "broker.example, Prometheus/3.5.0, 200"})
+  void aBrowserNeedsAnAllowedHostNameOnTheManagementPort(String host, String agent, int status) throws Exception {
+    try (Socket socket = new Socket(InetAddress.getLoopbackAddress(), ApiServer.managementPort())) {
+      socket.getOutputStream().write("GET /actuator/info HTTP/1.1\r\nHost: %s\r\nUser-Agent: %s\r\n\r\n"
+          .formatted(host, agent).getBytes(StandardCharsets.US_ASCII));
+      assertThat(socket.getInputStream().readNBytes(12)).asString(StandardCharsets.US_ASCII)
+          .isEqualTo("HTTP/1.1 " + status);
+    }
   }
 
   @Test
