@@ -12,6 +12,7 @@ x-node: &node
   cap_drop: [ALL]
   security_opt: ["no-new-privileges:true"]
   restart: unless-stopped
+  depends_on: {secrets: {condition: service_completed_successfully}}
   # Newer Docker engines default to a soft limit of 1024. If the value exceeds the host's limit, the container does not
   # start.
   ulimits:
@@ -41,7 +42,10 @@ x-cluster: &cluster
   OTTLA_CONTROLLER_QUORUM_CHECK_QUORUM_WINDOW_MS: "3000"
   OTTLA_CONTROLLER_QUORUM_ELECTION_TIMEOUT_MAX_MS: "4000"
   OTTLA_BROKER_SESSION_TIMEOUT_MS: "9000"
-  # Protects the published loopback ports from DNS rebinding.
+  OTTLA_BROKER_SECRET_FILE: /run/secrets/broker/secret
+  # Set it to true for the rollout that adds the secrets to a running cluster.
+  OTTLA_SECRET_OPTIONAL: ${OTTLA_SECRET_OPTIONAL:-false}
+  # Without this setting, an image of 0.4.0 does not protect the published ports from DNS rebinding.
   OTTLA_HTTP_ALLOWED_HOSTS: localhost
 
 x-controller: &controller
@@ -50,6 +54,11 @@ x-controller: &controller
   stop_grace_period: 60s
   networks: [internal]
   deploy: {resources: {limits: {memory: 512m, cpus: "1"}}}
+
+x-controller-settings: &controller-settings
+  <<: *cluster
+  OTTLA_PROCESS_ROLES: controller
+  OTTLA_CONTROLLER_SECRET_FILE: /run/secrets/controller/secret
 
 x-broker: &broker
   <<: *node
@@ -65,22 +74,53 @@ x-broker-settings: &broker-settings
   OTTLA_LISTENERS: CLIENT://0.0.0.0:8082,INTERNAL://0.0.0.0:9090,KAFKA://0.0.0.0:9092,KAFKA_HOST://0.0.0.0:19092
 
 services:
+  # Creates the secrets with which the nodes authenticate each other, unless they exist, and exits. It runs as root,
+  # which owns a new volume, and the nodes read the files through their group.
+  secrets:
+    image: ottla:${OTTLA_TAG:-dev}
+    pull_policy: never
+    user: "0:10001"
+    read_only: true
+    cap_drop: [ALL]
+    security_opt: ["no-new-privileges:true"]
+    network_mode: none
+    healthcheck: {disable: true}
+    working_dir: /run/secrets
+    entrypoint:
+      - bash
+      - -ec
+      - |
+        umask 027
+        for file in broker/secret controller/secret; do
+          [ -s $$file ] || head -c 32 /dev/urandom | base64 > $$file
+          sync $$file
+        done
+    volumes: ["broker-secret:/run/secrets/broker", "controller-secret:/run/secrets/controller"]
   controller-1:
     <<: *controller
     build: . # If every service had this key, Compose would build the same image six times.
     hostname: controller-1
-    environment: {<<: *cluster, OTTLA_PROCESS_ROLES: controller, OTTLA_NODE_ID: "1"}
-    volumes: ["controller-1:/var/lib/ottla"]
+    environment: {<<: *controller-settings, OTTLA_NODE_ID: "1"}
+    volumes:
+      - controller-1:/var/lib/ottla
+      - broker-secret:/run/secrets/broker:ro
+      - controller-secret:/run/secrets/controller:ro
   controller-2:
     <<: *controller
     hostname: controller-2
-    environment: {<<: *cluster, OTTLA_PROCESS_ROLES: controller, OTTLA_NODE_ID: "2"}
-    volumes: ["controller-2:/var/lib/ottla"]
+    environment: {<<: *controller-settings, OTTLA_NODE_ID: "2"}
+    volumes:
+      - controller-2:/var/lib/ottla
+      - broker-secret:/run/secrets/broker:ro
+      - controller-secret:/run/secrets/controller:ro
   controller-3:
     <<: *controller
     hostname: controller-3
-    environment: {<<: *cluster, OTTLA_PROCESS_ROLES: controller, OTTLA_NODE_ID: "3"}
-    volumes: ["controller-3:/var/lib/ottla"]
+    environment: {<<: *controller-settings, OTTLA_NODE_ID: "3"}
+    volumes:
+      - controller-3:/var/lib/ottla
+      - broker-secret:/run/secrets/broker:ro
+      - controller-secret:/run/secrets/controller:ro
   broker-1:
     <<: *broker
     hostname: broker-1
@@ -89,7 +129,7 @@ services:
       OTTLA_NODE_ID: "101"
       OTTLA_ADVERTISED_LISTENERS: KAFKA://broker-1:9092,KAFKA_HOST://127.0.0.1:${OTTLA_KAFKA_PORT_1:-9092}
     ports: ["127.0.0.1:${OTTLA_PORT_1:-8081}:8082", "127.0.0.1:${OTTLA_KAFKA_PORT_1:-9092}:19092"]
-    volumes: ["broker-1:/var/lib/ottla"]
+    volumes: ["broker-1:/var/lib/ottla", "broker-secret:/run/secrets/broker:ro"]
   broker-2:
     <<: *broker
     hostname: broker-2
@@ -98,7 +138,7 @@ services:
       OTTLA_NODE_ID: "102"
       OTTLA_ADVERTISED_LISTENERS: KAFKA://broker-2:9092,KAFKA_HOST://127.0.0.1:${OTTLA_KAFKA_PORT_2:-9093}
     ports: ["127.0.0.1:${OTTLA_PORT_2:-8082}:8082", "127.0.0.1:${OTTLA_KAFKA_PORT_2:-9093}:19092"]
-    volumes: ["broker-2:/var/lib/ottla"]
+    volumes: ["broker-2:/var/lib/ottla", "broker-secret:/run/secrets/broker:ro"]
   broker-3:
     <<: *broker
     hostname: broker-3
@@ -107,7 +147,7 @@ services:
       OTTLA_NODE_ID: "103"
       OTTLA_ADVERTISED_LISTENERS: KAFKA://broker-3:9092,KAFKA_HOST://127.0.0.1:${OTTLA_KAFKA_PORT_3:-9094}
     ports: ["127.0.0.1:${OTTLA_PORT_3:-8083}:8082", "127.0.0.1:${OTTLA_KAFKA_PORT_3:-9094}:19092"]
-    volumes: ["broker-3:/var/lib/ottla"]
+    volumes: ["broker-3:/var/lib/ottla", "broker-secret:/run/secrets/broker:ro"]
 
   # To start Prometheus and Grafana, run `docker compose --profile monitoring up`. See docs/guides/monitoring.md.
   prometheus:
@@ -141,4 +181,6 @@ volumes:
   broker-1: {}
   broker-2: {}
   broker-3: {}
+  broker-secret: {}
+  controller-secret: {}
   prometheus: {}

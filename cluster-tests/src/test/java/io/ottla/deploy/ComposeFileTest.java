@@ -5,13 +5,16 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import io.ottla.common.config.Setting;
+import io.ottla.formats.security.NodeSecret;
 import java.io.IOException;
 import java.io.Reader;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Locale;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
 import org.yaml.snakeyaml.Yaml;
 
 /** What docker-compose.yml must keep: found by people who learnt it from an outage, easily lost in an edit. */
@@ -29,11 +32,11 @@ class ComposeFileTest {
     }
   }
 
-  /** The nodes: what else there is has a profile. */
+  /** The services that are nodes. */
   private static List<JsonNode> services() throws IOException {
     List<JsonNode> services = new ArrayList<>();
     compose().path("services").forEach(services::add);
-    services.removeIf(service -> service.has("profiles"));
+    services.removeIf(service -> variable(service, "OTTLA_PROCESS_ROLES").isEmpty());
     return services;
   }
 
@@ -112,7 +115,36 @@ class ComposeFileTest {
 
   @Test
   void nobodyWaitsForAnothersHealth() throws IOException {
-    assertThat(services()).noneMatch(service -> service.has("depends_on"));
+    assertThat(services()).extracting(service -> service.path("depends_on").toString())
+        .containsOnly("{\"secrets\":{\"condition\":\"service_completed_successfully\"}}");
+  }
+
+  @Test
+  void everyNodeHasTheBrokersSecretAndOnlyControllersHaveTheirOwn() throws IOException {
+    for (JsonNode service : services()) {
+      for (String role : List.of("broker", "controller")) {
+        boolean needed = role.equals("broker") || isController(service);
+        assertThat(service.path("volumes").toString().contains(role + "-secret:/run/secrets/" + role + ":ro"))
+            .isEqualTo(needed);
+        assertThat(variable(service, "OTTLA_" + role.toUpperCase(Locale.ROOT) + "_SECRET_FILE"))
+            .isEqualTo(needed ? "/run/secrets/" + role + "/secret" : "");
+      }
+    }
+  }
+
+  @Test
+  void theSecretsAreCreatedOnceAndDiffer(@TempDir Path directory) throws Exception {
+    Path broker = Files.createDirectory(directory.resolve("broker")).resolve("secret");
+    Path controller = Files.createDirectory(directory.resolve("controller")).resolve("secret");
+    ProcessBuilder create = new ProcessBuilder(compose().at("/services/secrets/entrypoint").valueStream()
+        .map(word -> word.asText().replace("$$", "$")).toList()).directory(directory.toFile());
+
+    assertThat(create.start().waitFor()).isZero();
+    String first = Files.readString(broker);
+    assertThat(create.start().waitFor()).isZero();
+
+    assertThat(Files.readString(broker)).isEqualTo(first);
+    assertThat(NodeSecret.parse(first)).hasSize(1).isNotEqualTo(NodeSecret.parse(Files.readString(controller)));
   }
 
   @Test
