@@ -1,5 +1,6 @@
 # Clients cannot reach the controllers. The internal port of every node accepts connections only from other nodes. The
-# management port serves the kubelet and metrics scrapers.
+# brokers admit clients only from their own namespace. The management port also admits the namespace monitoring. The
+# kubelet always has access.
 apiVersion: networking.k8s.io/v1
 kind: NetworkPolicy
 metadata:
@@ -13,7 +14,10 @@ spec:
     - from:
         - podSelector: {matchLabels: {app.kubernetes.io/name: ottla}}
       ports: [{port: internal}]
-    - ports: [{port: management}]
+    - from:
+        - podSelector: {}
+        - namespaceSelector: {matchLabels: {kubernetes.io/metadata.name: monitoring}}
+      ports: [{port: management}]
   egress:
     - to:
         - podSelector: {matchLabels: {app.kubernetes.io/name: ottla}}
@@ -38,7 +42,13 @@ spec:
         - podSelector: {matchLabels: {app.kubernetes.io/name: ottla}}
       ports: [{port: internal}]
     # The pods have a port named kafka only with components/kafka.
-    - ports: [{port: client}, {port: kafka}, {port: management}]
+    - from:
+        - podSelector: {}
+      ports: [{port: client}, {port: kafka}]
+    - from:
+        - podSelector: {}
+        - namespaceSelector: {matchLabels: {kubernetes.io/metadata.name: monitoring}}
+      ports: [{port: management}]
   egress:
     - to:
         - podSelector: {matchLabels: {app.kubernetes.io/name: ottla}}

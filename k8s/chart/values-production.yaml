@@ -6,4 +6,5 @@ zones: spread
 nodeSecrets: true
 nodeTls: true
 tls: true
+login: true
 closedNetwork: true

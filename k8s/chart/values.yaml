@@ -122,10 +122,11 @@ nodeSecrets: false
 nodeTls: false
 # Enables TLS for clients with the certificate in the Secret ottla-tls.
 tls: false
-# Enables client authentication and ACLs. Requires tls. Before you enable it, create the user admin and store its
-# password in the Secret ottla-admin.
+# Enables client authentication and ACLs. Requires tls, nodeSecrets, and the password of the user admin in the Secret
+# ottla-admin. A new cluster creates that user. In a running cluster, create it before you enable this value.
 login: false
 
-# If true, only pods with the label ottla-client: "true" can connect to the brokers, and only pods in the namespace
-# `monitoring` can scrape metrics.
+# Selects the pods that the network policies admit.
+#   false  Clients must be in the release's namespace. That namespace and `monitoring` can scrape metrics.
+#   true   Clients must have the label ottla-client: "true", in any namespace. Only `monitoring` can scrape metrics.
 closedNetwork: false

@@ -148,5 +148,8 @@ that --set overrides the key `num.partitions` of a values file.
 {{- if $values.login }}
 - {name: OTTLA_AUTHORIZER, value: acl}
 - {name: OTTLA_SUPER_USERS, value: "User:admin"}
+{{- if or $combined (not $broker) }}
+- {name: OTTLA_BOOTSTRAP_ADMIN_PASSWORD_FILE, value: /run/secrets/ottla-admin/password}
+{{- end }}
 {{- end }}
 {{- end }}

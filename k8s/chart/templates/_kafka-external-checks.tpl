@@ -65,6 +65,6 @@ Fails if the external listener would be missing or insecure. The check reads the
 {{- end }}
 {{- if not (or $external.insecure (and $encrypted $authenticated)) }}
 {{- $missing := compact (list (empty $encrypted | ternary "TLS" "") (empty $authenticated | ternary "authentication" "")) }}
-{{- fail (printf "kafkaExternal: the external listener would not require %s; set tls and login to true without allowing anonymous or plaintext clients, or set kafkaExternal.insecure to true" (join " and " $missing)) }}
+{{- fail (printf "kafkaExternal: the external listener would not require %s; set tls, nodeSecrets and login to true without allowing anonymous or plaintext clients, or set kafkaExternal.insecure to true" (join " and " $missing)) }}
 {{- end }}
 {{- end }}

@@ -8,6 +8,9 @@
 {{- if and .Values.login (not .Values.tls) }}
 {{- fail "login: without TLS, clients would send passwords in plain text; set tls as well" }}
 {{- end }}
+{{- if and .Values.login (not .Values.nodeSecrets) }}
+{{- fail "login: without node secrets, any caller of an internal listener could read the password hashes and reset any password; set nodeSecrets as well" }}
+{{- end }}
 {{- if and .Values.nodeTls (not .Values.nodeSecrets) }}
 {{- fail "nodeTls: certificates do not distinguish controllers from brokers; set nodeSecrets as well, or set nodeTls to false" }}
 {{- end }}
@@ -84,10 +87,16 @@ spec:
     - from:
         - namespaceSelector: {matchLabels: {kubernetes.io/metadata.name: monitoring}}
       ports: [{port: management}]
-{{- else if $broker }}
-    - ports: [{port: client}, {port: kafka}, {port: management}]
 {{- else }}
-    - ports: [{port: management}]
+{{- if $broker }}
+    - from:
+        - podSelector: {}
+      ports: [{port: client}, {port: kafka}]
+{{- end }}
+    - from:
+        - podSelector: {}
+        - namespaceSelector: {matchLabels: {kubernetes.io/metadata.name: monitoring}}
+      ports: [{port: management}]
 {{- end }}
   egress:
     - to:
@@ -255,8 +264,8 @@ spec:
             {{- if and $broker $values.tls }}
             - {name: tls, mountPath: /run/secrets/tls, readOnly: true}
             {{- end }}
-            {{- if and $broker $values.login }}
-            # k8s/rollout runs `ottla` in the pods, and the CLI authenticates with this password.
+            {{- if $values.login }}
+            # A new cluster creates the user admin with this password, and k8s/rollout runs `ottla` with it.
             - {name: admin, mountPath: /run/secrets/ottla-admin, readOnly: true}
             {{- end }}
             {{- if $mirrorSecret }}
@@ -286,7 +295,7 @@ spec:
         - name: tls
           secret: {secretName: ottla-tls, defaultMode: 0440}
         {{- end }}
-        {{- if and $broker $values.login }}
+        {{- if $values.login }}
         - name: admin
           secret: {secretName: ottla-admin, defaultMode: 0440}
         {{- end }}

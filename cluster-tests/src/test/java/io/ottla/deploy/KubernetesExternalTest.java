@@ -40,7 +40,7 @@ class KubernetesExternalTest {
 
   /** Renders the chart. The Kubernetes model has no class for a TLSRoute, so routes are only among the documents. */
   private Rendering chart(String values) throws IOException {
-    Path file = Files.writeString(directory.resolve("values.yaml"), "{" + values + "}");
+    Path file = Files.writeString(directory.resolve("values.yaml"), "{nodeSecrets: true, " + values + "}");
     List<JsonNode> documents = StrictManifests.documents(Rendering.chart(List.of(file.toString())));
     String known = documents.stream().filter(one -> !one.path("kind").asText().equals("TLSRoute"))
         .map(JsonNode::toString).collect(Collectors.joining("\n---\n"));
@@ -176,8 +176,7 @@ class KubernetesExternalTest {
   @Test
   void theTemplateOfTheComponentMatchesItsServices() throws IOException {
     Rendering rendering = Rendering.of("component",
-        Rendering
-            .overlay("{resources: [PATH/base], components: [PATH/components/kafka, PATH/components/kafka-external]}"));
+        withComponent("overlays/production", "PATH/components/kafka"));
     for (int id = 101; id <= 103; id++) {
       assertThat(scaled(rendering, id)).hasSize(1).isEqualTo(named(rendering, "broker-" + id + "-external"));
     }
@@ -185,7 +184,19 @@ class KubernetesExternalTest {
 
   @Test
   void theComponentCannotBeBuiltWithoutTheKafkaProtocol() {
-    assertThat(Rendering.overlay("{resources: [PATH/base], components: [PATH/components/kafka-external]}")).isEmpty();
+    assertThat(withComponent("overlays/production", "PATH/components/zones")).isEmpty();
+  }
+
+  @Test
+  void theComponentCannotBeBuiltWithoutALoginExceptForTheEndToEndTest() {
+    assertThat(withComponent("base", "PATH/components/kafka")).isEmpty();
+    assertThat(Rendering.of("e2e", withComponent("base", "PATH/components/kafka, PATH/e2e/no-login")).variables("broker")
+        .get("OTTLA_AUTHENTICATION_MECHANISMS")).isBlank();
+  }
+
+  private static String withComponent(String resource, String earlierComponents) {
+    return Rendering.overlay(
+        "{resources: [PATH/%s], components: [%s, PATH/components/kafka-external]}".formatted(resource, earlierComponents));
   }
 
   @ParameterizedTest

@@ -233,14 +233,19 @@ class KubernetesManifestTest {
 
   @ParameterizedTest
   @MethodSource("renderings")
-  void theInternalPortIsOpenToNodesOnlyAndInProductionOnlyTheExternalPortIsOpenToAll(Rendering rendering) {
+  void theInternalPortIsOpenToNodesOnlyAndOnlyTheExternalPortIsOpenToAll(Rendering rendering) {
     for (NetworkPolicy policy : rendering.all(NetworkPolicy.class)) {
       for (NetworkPolicyIngressRule rule : policy.getSpec().getIngress()) {
         boolean internal = rule.getPorts().stream().anyMatch(port -> "internal".equals(port.getPort().getStrVal()));
         boolean external = rule.getPorts().stream().map(port -> port.getPort().getStrVal()).toList()
             .equals(List.of("kafka-external"));
-        if (internal || (isProduction(rendering) && !external)) {
+        if (!external) {
           assertThat(rule.getFrom()).as(policy.getMetadata().getName()).isNotEmpty();
+        }
+        if (!isProduction(rendering)) {
+          assertThat(rule.getFrom()).allMatch(from -> from.getNamespaceSelector() == null
+              || (rule.getPorts().size() == 1 && rule.getPorts().getFirst().getPort().getStrVal().equals("management")
+                  && from.getNamespaceSelector().getMatchLabels().containsValue("monitoring")));
         }
         if (internal) {
           assertThat(rule.getFrom()).allMatch(from -> from.getNamespaceSelector() == null
@@ -263,8 +268,8 @@ class KubernetesManifestTest {
             && rule.getTo().stream().anyMatch(to -> to.getPodSelector().getMatchLabels().equals(brokers)));
     assertThat(policy(nodes.rendering(), "broker").getSpec().getIngress())
         .anyMatch(rule -> rule.getPorts().stream().anyMatch(port -> "client".equals(port.getPort().getStrVal()))
-            && (rule.getFrom().isEmpty() || rule.getFrom().stream()
-                .anyMatch(from -> from.getPodSelector().getMatchLabels().equals(nodes.labels()))));
+            && rule.getFrom().stream().anyMatch(
+                from -> nodes.labels().entrySet().containsAll(from.getPodSelector().getMatchLabels().entrySet())));
   }
 
   private static NetworkPolicy policy(Rendering rendering, String name) {
@@ -400,6 +405,20 @@ class KubernetesManifestTest {
     }
   }
 
+  @ParameterizedTest
+  @MethodSource("nodes")
+  void inProductionClientsAuthenticateAndANewClusterHasAnAdministrator(Nodes nodes) {
+    if (!isProduction(nodes.rendering())) {
+      return;
+    }
+    assertThat(nodes.environment("OTTLA_AUTHORIZER").getValue()).isEqualTo("acl");
+    assertThat(nodes.container().getVolumeMounts())
+        .anyMatch(mount -> mount.getMountPath().equals("/run/secrets/ottla-admin"));
+    assertThat(nodes.environment(
+        nodes.controllers() ? "OTTLA_BOOTSTRAP_ADMIN_PASSWORD_FILE" : "OTTLA_AUTHENTICATION_MECHANISMS").getValue())
+        .isEqualTo(nodes.controllers() ? "/run/secrets/ottla-admin/password" : "basic");
+  }
+
   /** Each role has a certificate of its own: with that of a broker nobody can answer in place of a controller. */
   @ParameterizedTest
   @MethodSource("nodes")
@@ -446,15 +465,11 @@ class KubernetesManifestTest {
 
   @ParameterizedTest
   @MethodSource("renderings")
-  void everythingIsLabelledAndNamespacesRefusePrivileges(Rendering rendering) {
+  void everythingIsLabelledAndNoDeletionRemovesTheNamespaceWithItsVolumes(Rendering rendering) {
     for (HasMetadata object : rendering.objects()) {
-      Map<String, String> labels = object.getMetadata().getLabels();
-      if (object instanceof Namespace) {
-        assertThat(labels).containsEntry("pod-security.kubernetes.io/enforce", "restricted");
-      } else {
-        assertThat(labels).as(object.toString()).containsEntry("app.kubernetes.io/part-of", "ottla")
-            .containsKey("app.kubernetes.io/managed-by");
-      }
+      assertThat(object).isNotInstanceOf(Namespace.class);
+      assertThat(object.getMetadata().getLabels()).as(object.toString())
+          .containsEntry("app.kubernetes.io/part-of", "ottla").containsKey("app.kubernetes.io/managed-by");
     }
   }
 }

@@ -34,12 +34,12 @@ record Rendering(String name, List<JsonNode> documents, List<HasMetadata> object
   /** Each way to deploy, as kustomization and as values of the chart, and the rendering that both must give. */
   private static final Map<String, List<String>> VALUES = Map.of("", List.of(), "overlays/dev",
       List.of("values-dev.yaml"), "overlays/production", List.of("values-production.yaml"),
-      "production in three zones, with five controllers, logins, node ports for Kafka and mirror sources",
-      List.of("values-production.yaml", "zones=strict", "controllers.replicas=5", "login=true",
+      "production in three zones, with five controllers, node ports for Kafka and mirror sources",
+      List.of("values-production.yaml", "zones=strict", "controllers.replicas=5",
           "kafkaExternal.type=nodeport", "mirrorSources.secretName=ottla-mirror-sources"));
   private static final String LARGE = """
       resources: [PATH/overlays/production]
-      components: [PATH/components/zones, PATH/components/five-controllers, PATH/components/login,
+      components: [PATH/components/zones, PATH/components/five-controllers,
         PATH/components/kafka, PATH/components/kafka-external, PATH/components/mirror-sources]
       """;
 

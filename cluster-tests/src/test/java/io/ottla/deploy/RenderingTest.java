@@ -70,7 +70,7 @@ class RenderingTest {
       }
       sort(copy);
       String kind = copy.path("kind").asText();
-      if (!List.of("Namespace", "ConfigMap").contains(kind)) {
+      if (!kind.equals("ConfigMap")) {
         objects.put(kind + " " + metadata.path("name").asText(), copy);
       }
     }
@@ -117,6 +117,21 @@ class RenderingTest {
   @Test
   void theChartIsWellFormed() {
     assertThat(new Helm(Rendering.K8S.resolve("chart")).lint().call().isFailed()).isFalse();
+  }
+
+  @Test
+  void aLoginCannotBeDeployedWithoutNodeSecrets() {
+    assertThatThrownBy(() -> Rendering.template(List.of("tls=true", "login=true")))
+        .hasMessageContaining("set nodeSecrets as well");
+    assertThat(Rendering.overlay("{resources: [PATH/base], components: [PATH/components/tls, PATH/components/login]}"))
+        .isEmpty();
+  }
+
+  @Test
+  void anOverlayMayAddTheLoginToProductionAgain() {
+    assertThat(comparable(Rendering.of("again",
+        Rendering.overlay("{resources: [PATH/overlays/production], components: [PATH/components/login]}"))))
+        .isEqualTo(comparable(Rendering.kustomize("overlays/production")));
   }
 
   @ParameterizedTest
