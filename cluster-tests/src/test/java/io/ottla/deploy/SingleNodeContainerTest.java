@@ -124,6 +124,15 @@ class SingleNodeContainerTest {
   }
 
   @ParameterizedTest
+  @CsvSource(delimiter = '|', value = {"controller | INTERNAL://0.0.0.0:9090",
+      "broker | CLIENT://0.0.0.0:8082,INTERNAL://0.0.0.0:9090"})
+  void aContainerWithRolesListensOnAllInterfacesUnlessASettingOverridesThat(String roles, String listeners)
+      throws Exception {
+    assertThat(start(Map.of("OTTLA_PROCESS_ROLES", roles)).output())
+        .contains(" -Dottla.default.listeners=" + listeners + " ");
+  }
+
+  @ParameterizedTest
   @ValueSource(strings = {"metadata", "partitions"})
   void theDataOfANodeWithRolesRequiresRoles(String data) throws Exception {
     Files.createDirectory(directory.resolve(data));

@@ -37,6 +37,8 @@ import org.springframework.web.context.support.StandardServletEnvironment;
  */
 public final class NodeApplication {
   private static final int EXIT_NOT_STARTED = 1;
+  /** The system property with the container image's {@code listeners}, which every source of settings overrides. */
+  private static final String DEFAULT_LISTENERS = "ottla.default.listeners";
 
   private final Class<?> source;
   private final Set<Role> roles;
@@ -99,6 +101,10 @@ public final class NodeApplication {
       Properties defaults = PropertiesLoaderUtils
           .loadProperties(new ClassPathResource("node.properties", NodeApplication.class));
       defaults.setProperty(NodeConfig.HOST_NAME, hostName());
+      String listeners = System.getProperty(DEFAULT_LISTENERS);
+      if (listeners != null) {
+        defaults.setProperty("listeners", listeners);
+      }
       return defaults;
     } catch (IOException e) {
       throw new UncheckedIOException(e);

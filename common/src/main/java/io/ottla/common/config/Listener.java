@@ -25,7 +25,11 @@ public record Listener(String name, String host, int port) {
 
   /** Returns whether the host is a loopback address, judging by its text without a DNS lookup. */
   public boolean isLoopback() {
-    return host.equals("localhost") || host.startsWith("127.") || host.equals("[::1]");
+    return isLoopback(host);
+  }
+
+  static boolean isLoopback(String host) {
+    return host.equals("localhost") || host.matches("127(\\.\\d+){1,3}") || host.equals("[::1]");
   }
 
   /** Returns whether this listener serves the Kafka protocol. */

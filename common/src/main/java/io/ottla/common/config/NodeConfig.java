@@ -55,7 +55,9 @@ public record NodeConfig(
     List<HostAndPort> bootstrap,
     @Name("listeners") @DefaultValue
     @Doc("The addresses to bind: `CLIENT://host:port` (brokers only) and `INTERNAL://host:port`. Defaults to ports "
-        + "8082 and 9090 on all interfaces. `STRIMZI://host:port`, `REDPANDA://...` and `CONFLUENT://...` add client "
+        + "8082 and 9090, in the container image on all interfaces and elsewhere on loopback. Outside the image, it is "
+        + "required if a controller's address or an advertised address is not a loopback address. "
+        + "`STRIMZI://host:port`, `REDPANDA://...` and `CONFLUENT://...` add client "
         + "listeners that use the dialect of that REST proxy. A listener whose name starts with `KAFKA`, such as "
         + "`KAFKA://host:9092`, serves the Kafka protocol.")
     List<Listener> listeners,
@@ -66,8 +68,10 @@ public record NodeConfig(
     @Name("management.server.port") @DefaultValue("9091") @PositiveOrZero(message = NOT_A_PORT)
     @Max(value = 65_535, message = NOT_A_PORT)
     @Doc("The port of the management server (Spring Boot Actuator).") int managementPort,
-    @Name("management.server.address") @DefaultValue("0.0.0.0")
-    @Doc("The address that the management server binds to.") String managementHost,
+    @Name("management.server.address")
+    @Doc("The address that the management server binds to. Defaults to 127.0.0.1 if all `listeners` are on loopback, "
+        + "and to 0.0.0.0 otherwise.")
+    @Nullable String managementHost,
     @Name("log.dirs") @DefaultValue
     @Doc("A comma-separated list of directories for the partition logs, each on a separate disk. Defaults to "
         + "`log.dir`.")
@@ -398,7 +402,10 @@ public record NodeConfig(
     initialVoters = given(initialVoters);
     bootstrap = given(bootstrap);
     allowedOrigins = given(allowedOrigins);
-    listeners = given(listeners).isEmpty() ? defaultListeners(roles) : given(listeners);
+    listeners = given(listeners).isEmpty()
+        ? DefaultListeners.of(roles, nodeId, initialVoters, bootstrap, given(advertised))
+        : given(listeners);
+    managementHost = managementHost == null ? DefaultListeners.managementHost(listeners) : managementHost;
     advertised = advertised(given(advertised), listeners, hostName);
     logDirs = given(logDirs).isEmpty() ? List.of(logDir) : given(logDirs);
     metadataDir = metadataDir == null ? logDirs.getFirst().resolve("metadata") : metadataDir;
@@ -409,13 +416,6 @@ public record NodeConfig(
     return values.stream().filter(Objects::nonNull).toList();
   }
 
-  private static List<Listener> defaultListeners(Set<Role> roles) {
-    Listener internal = new Listener(Listener.INTERNAL, "0.0.0.0", 9090);
-    return roles.contains(Role.BROKER)
-        ? List.of(new Listener(Listener.CLIENT, "0.0.0.0", 8082), internal)
-        : List.of(internal);
-  }
-
   private static List<Listener> advertised(List<Listener> given, List<Listener> listeners, String hostName) {
     List<Listener> all = new ArrayList<>(given);
     for (Listener listener : listeners) {
@@ -424,6 +424,11 @@ public record NodeConfig(
       }
     }
     return List.copyOf(all);
+  }
+
+  @Override
+  public String managementHost() {
+    return Objects.requireNonNull(managementHost);
   }
 
   @Override
@@ -508,6 +513,7 @@ public record NodeConfig(
    * other. The individual values have already been validated.
    */
   void check() {
+    require(!listeners.isEmpty(), DefaultListeners.whyMissing(roles));
     listener(Listener.INTERNAL);
     if (has(Role.BROKER)) {
       listener(Listener.CLIENT);

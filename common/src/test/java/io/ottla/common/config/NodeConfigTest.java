@@ -14,7 +14,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 /** Defaults, the whole mapping of keys, and each refusal. */
 class NodeConfigTest {
   private static final Map<String, String> CONTROLLER = Map.of("process.roles", "controller", "node.id", "1",
-      "controller.quorum.initial.voters", "1@a:9090,2@b:9090,3@c:9090");
+      "controller.quorum.initial.voters", "1@a:9090,2@b:9090,3@c:9090", "listeners", "INTERNAL://0.0.0.0:9090");
 
   private static NodeConfig read(Map<String, String> values) {
     Map<String, String> all = new HashMap<>(values);
@@ -35,7 +35,6 @@ class NodeConfigTest {
     NodeConfig config = read(CONTROLLER);
     assertThat(config.roles()).containsExactly(Role.CONTROLLER);
     assertThat(config.bootstrapServers()).hasSize(3);
-    assertThat(config.listener("INTERNAL").port()).isEqualTo(9090);
     assertThat(config.advertised("INTERNAL").host()).isEqualTo("this-host");
     assertThat(config.quorum()).isEqualTo(new NodeConfig.QuorumTiming(100, 1000, 1400, 1200, 200));
     assertThat(config.broker().durability()).isEqualTo(Durability.SYNC);

@@ -20,7 +20,7 @@ import org.springframework.core.env.StandardEnvironment;
 /** Settings as a Spring Boot application finds them: arguments, variables, files. */
 final class NodeSettingsTest {
   private static final List<String> CONTROLLER = List.of("--process.roles=controller", "--node.id=1",
-      "--controller.quorum.initial.voters=1@a:9090");
+      "--controller.quorum.initial.voters=1@localhost:9090");
 
   @TempDir
   private Path directory;
@@ -58,7 +58,7 @@ final class NodeSettingsTest {
         process.roles: controller
         node:
           id: 3
-        controller.quorum.initial.voters: [1@a:9090, 2@b:9090]
+        controller.quorum.initial.voters: [1@127.0.0.1:9090, 2@127.0.0.2:9090]
         num.partitions: 5
         min.insync.replicas: 1
         """);
@@ -215,7 +215,7 @@ final class NodeSettingsTest {
       """)
   void theErrorForAnInvalidUrlOmitsItsCredentials(String name, String url, String problem) {
     Map<String, String> settings = Map.of("process.roles", "broker", "node.id", "1",
-        "controller.quorum.bootstrap.servers", "a:9090", "sasl.oauthbearer.jwks.endpoint.token.file", "token", name,
+        "controller.quorum.bootstrap.servers", "localhost:9090", "sasl.oauthbearer.jwks.endpoint.token.file", "token", name,
         url);
     assertThatThrownBy(() -> NodeSettings.read(settings)).message().contains(problem).doesNotContain("hidden");
   }

@@ -45,7 +45,7 @@ class NodeSettingsPageTest {
   /** The settings that the first active controller copies to the metadata log. */
   private static final Set<String> STORED = ControllerSettings.control(
       NodeSettings.read(Map.of("process.roles", "controller", "node.id", "1", NodeConfig.HOST_NAME, "host",
-          "controller.quorum.initial.voters", "1@host:9090", ClusterConfigs.AUTO_CREATE_TOPICS, "true")),
+          "controller.quorum.initial.voters", "1@localhost:9090", ClusterConfigs.AUTO_CREATE_TOPICS, "true")),
       "cluster", true).clusterConfigs().keySet();
   /** The settings that become the cluster's identity and its first user. */
   private static final Set<String> BOOTSTRAP_ONLY = Set.of("cluster.id", "bootstrap.admin.password.file");
