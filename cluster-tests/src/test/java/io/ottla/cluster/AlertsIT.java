@@ -275,7 +275,8 @@ class AlertsIT {
     broker.terminate();
     broker.settings().putAll(Map.of("ssl.bundle.client", "web", "spring.ssl.bundle.pem.web.keystore.certificate",
         certificate.toString(), "spring.ssl.bundle.pem.web.keystore.private-key", key.toString(),
-        "listener.security.protocol.map", "CLIENT:PLAINTEXT,CONFLUENT:PLAINTEXT", "authentication.mechanisms", "basic",
+        "listener.security.protocol.map", "CLIENT:PLAINTEXT,CONFLUENT:PLAINTEXT", "authorizer", "none",
+        "authentication.mechanisms", "basic",
         "allow.anonymous", "true"));
     start(broker);
     HttpTransport client = new HttpTransport(new ClientCredentials("Bearer wrong.secret", null));

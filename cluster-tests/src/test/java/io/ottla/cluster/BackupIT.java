@@ -42,7 +42,8 @@ class BackupIT {
 
   @RegisterExtension
   static final SharedCluster SHARED = new SharedCluster(
-      ClusterHarness.combined(1).with("authentication.mechanisms", "basic").with("allow.anonymous", "true")
+      ClusterHarness.combined(1).with("authentication.mechanisms", "basic").with("authorizer", "none")
+          .with("allow.anonymous", "true")
           .with("webhook.allowed.destinations", "127.0.0.1/32"));
   private final Node broker = SHARED.cluster().brokers().getFirst();
   private final ClusterClient api = new ClusterClient(List.of(URI.create(broker.clientUrl())), LIMIT);

@@ -31,9 +31,10 @@ class ClusterCheckpointIT {
   private static final Duration LIMIT = Duration.ofSeconds(30);
   private static final String HEADER_VALUE = "header-value-of-the-receiver";
 
-  private final ClusterHarness cluster = ClusterHarness.combined(2).with("authentication.mechanisms", "basic")
-      .with("allow.anonymous", "true").with("webhook.allowed.destinations", "127.0.0.1/32")
-      .with("remote.storage.checkpoint.interval.ms", "300");
+  private final ClusterHarness cluster =
+      ClusterHarness.combined(2).with("authentication.mechanisms", "basic").with("authorizer", "none")
+          .with("allow.anonymous", "true").with("webhook.allowed.destinations", "127.0.0.1/32")
+          .with("remote.storage.checkpoint.interval.ms", "300");
 
   @Test
   void aCheckpointHasTheContentOfABackup(@TempDir Path directory) throws IOException {

@@ -190,13 +190,16 @@ class KubernetesExternalTest {
   @Test
   void theComponentCannotBeBuiltWithoutALoginExceptForTheEndToEndTest() {
     assertThat(withComponent("base", "PATH/components/kafka")).isEmpty();
-    assertThat(Rendering.of("e2e", withComponent("base", "PATH/components/kafka, PATH/e2e/no-login")).variables("broker")
-        .get("OTTLA_AUTHENTICATION_MECHANISMS")).isBlank();
+    assertThat(
+        Rendering.of("e2e", withComponent("base", "PATH/components/kafka, PATH/e2e/no-login")).variables("broker")
+            .get("OTTLA_AUTHENTICATION_MECHANISMS"))
+        .isBlank();
   }
 
   private static String withComponent(String resource, String earlierComponents) {
     return Rendering.overlay(
-        "{resources: [PATH/%s], components: [%s, PATH/components/kafka-external]}".formatted(resource, earlierComponents));
+        "{resources: [PATH/%s], components: [%s, PATH/components/kafka-external]}".formatted(resource,
+            earlierComponents));
   }
 
   @ParameterizedTest

@@ -169,7 +169,8 @@ final class OwnMetrics {
   /** Registers the metrics of a broker that has TLS and every authentication mechanism enabled. */
   private static void bindSecurity(MeterRegistry registry) {
     ClientSecurity settings = NodeSettings.read(Map.of("process.roles", "broker", "node.id", "1",
-        "controller.quorum.bootstrap.servers", "127.0.0.1:1", "ssl.bundle.client", "web", "authentication.mechanisms",
+        "controller.quorum.bootstrap.servers", "127.0.0.1:1", "ssl.bundle.client", "web", "authorizer", "none",
+        "authentication.mechanisms",
         "basic,bearer,mtls", "sasl.oauthbearer.expected.issuer", "issuer", "sasl.oauthbearer.expected.audience",
         "ottla", "sasl.oauthbearer.jwks.endpoint.url", "https://127.0.0.1:1/keys")).security();
     new Authenticator(settings, () -> SecurityImage.EMPTY, null, () -> 0, () -> 0, registry);

@@ -119,7 +119,7 @@ class ClientAccessWiring {
     List<Listener> open = Stream.concat(config.clientListeners().keySet().stream(),
         config.kafkaListeners().stream().filter(one -> KafkaSecurity.of(settings, one).anonymous()))
         .filter(one -> !one.isLoopback()).toList();
-    if (settings.anonymousAllowed() && settings.authorizer() == ClientSecurity.Authorizer.NONE && !open.isEmpty()) {
+    if (settings.anonymousAllowed() && !settings.enforcesAcls() && !open.isEmpty()) {
       LOG.warn(
           "event=open_to_everybody listeners={} meaning=\"any client that can reach these addresses can read, write "
               + "and delete all data\" remedy=\"enable security (docs/reference/security.md), or bind the listeners "

@@ -111,7 +111,8 @@ class ClientTlsTest {
   @Timeout(value = 60, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
   void anAddressGetsHalfOfTheConnectionsUntilTheyAuthenticate() throws IOException {
     ClientSecurity security = NodeSettings.read(Map.of("process.roles", "broker", "node.id", "1",
-        "controller.quorum.bootstrap.servers", "127.0.0.1:1", "authentication.mechanisms", "basic",
+        "controller.quorum.bootstrap.servers", "127.0.0.1:1", "authorizer", "none", "authentication.mechanisms",
+        "basic",
         "listener.security.protocol.map", "CLIENT:PLAINTEXT")).security();
     TomcatServletWebServerFactory factory = new TomcatServletWebServerFactory(0);
     factory.setAddress(InetAddress.getLoopbackAddress());

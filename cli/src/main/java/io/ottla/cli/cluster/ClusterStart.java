@@ -101,6 +101,11 @@ public final class ClusterStart {
     ClusterSpec spec = new ClusterSpec(stored.version(), stored.basePort(), stored.settings(), wanted.nodes(),
         stored.kafkaPorts())
         .withSettings(wanted.settings()).withoutSettings(unset);
+    if (directory.lacksAuthorizer(spec)) {
+      throw new CommandFailure(ExitCode.USAGE, "authentication.mechanisms needs authorizer, so nothing was changed",
+          "add `--set authorizer=acl --set super.users=User:NAME` to enforce ACLs, or `--set authorizer=none` to let "
+              + "every authenticated client perform every operation");
+    }
     if (directory.load().isEmpty()) {
       directory.requireNoForeignFiles(spec);
       // Only a new cluster gets secrets. An existing cluster without secrets keeps running without them.

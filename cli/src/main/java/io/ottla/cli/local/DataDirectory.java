@@ -24,6 +24,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -32,6 +33,7 @@ import org.jspecify.annotations.Nullable;
  */
 public record DataDirectory(Path root) {
   private static final String STATE_FILE = "cluster.json";
+  private static final String AUTHORIZER = "authorizer";
   private static final int SECRET_BYTES = 32;
   private static final long LOCK_RETRY_MS = 100;
 
@@ -111,10 +113,24 @@ public record DataDirectory(Path root) {
             file + " has version " + spec.version() + ", but this release of ottla supports only version "
                 + ClusterSpec.VERSION);
       }
-      return Optional.of(spec);
+      // Only an earlier release stores authentication without an authorizer, and its nodes enforced no ACLs.
+      return Optional.of(lacksAuthorizer(spec) ? spec.withSettings(Map.of(AUTHORIZER, "none")) : spec);
     } catch (IOException e) {
       throw new CommandFailure(ExitCode.FAILED, "cannot read " + file + ": " + e.getMessage());
     }
+  }
+
+  /**
+   * Returns whether the nodes would authenticate clients without an {@code authorizer}. If they also read a settings
+   * file, which may have that setting, only the nodes can decide.
+   */
+  public boolean lacksAuthorizer(ClusterSpec spec) {
+    Map<String, String> settings = spec.settings();
+    boolean readsFile = settings.keySet().stream().anyMatch(name -> name.matches("spring\\.(config|application).*"))
+        || Stream.of("config", "application.properties", "application.yml", "application.yaml").map(root::resolve)
+            .anyMatch(Files::exists);
+    return !settings.getOrDefault("authentication.mechanisms", "").isBlank()
+        && settings.getOrDefault(AUTHORIZER, "").isBlank() && !readsFile;
   }
 
   /** Returns the cluster's stored nodes, ports and settings. Fails with "not found" if there is no cluster. */

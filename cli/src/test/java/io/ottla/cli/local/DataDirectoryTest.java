@@ -57,6 +57,18 @@ class DataDirectoryTest {
   }
 
   @Test
+  void authenticationThatAnEarlierReleaseStoredWithoutAnAuthorizerEnforcesNoAcls() throws IOException {
+    ClusterSpec spec = ClusterSpec.combined(0, Map.of("authentication.mechanisms", "basic"));
+    directory().store(spec.withSettings(Map.of("authorizer", "acl")));
+    assertThat(directory().require().settings()).containsEntry("authorizer", "acl");
+    directory().store(spec);
+    assertThat(directory().require().settings()).containsEntry("authorizer", "none");
+
+    Files.writeString(directory().root().resolve("application.yml"), "authorizer: acl");
+    assertThat(directory().require().settings()).doesNotContainKey("authorizer");
+  }
+
+  @Test
   void anEmptyDirectoryHoldsNoCluster() {
     assertThat(directory().load()).isEmpty();
     assertThatThrownBy(() -> directory().require()).isInstanceOfSatisfying(CommandFailure.class,

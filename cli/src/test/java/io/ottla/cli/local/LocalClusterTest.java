@@ -119,6 +119,16 @@ class LocalClusterTest {
         .doesNotContain("hunter2");
   }
 
+  @Test
+  void authenticationWithoutAnAuthorizerIsRejectedBeforeItIsStored() {
+    Outcome up = new Cli(root).run("up", "--data-dir", root.toString(), "--restart", "--set",
+        "authentication.mechanisms=basic");
+
+    assertThat(up.exitCode()).isEqualTo(ExitCode.USAGE);
+    assertThat(up.err()).contains("authorizer=acl", "authorizer=none");
+    assertThat(cluster.directory().load()).contains(cluster.spec());
+  }
+
   private static Path classes() {
     return Path.of(
         java.util.Objects.requireNonNull(FakeNode.class.getProtectionDomain().getCodeSource()).getLocation().getPath());

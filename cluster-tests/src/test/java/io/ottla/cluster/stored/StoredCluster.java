@@ -54,7 +54,8 @@ final class StoredCluster {
         .inheritIO().start().waitFor()).as("the exit status of tar").isZero();
     contents = new ObjectMapper().readValue(SAMPLES.resolve(name + ".json").toFile(), Contents.class);
     cluster = (Files.exists(home.resolve("data/node-101")) ? ClusterHarness.of(3, 3) : ClusterHarness.combined(3))
-        .withKafka().with("authentication.mechanisms", "basic").with("allow.anonymous", "true");
+        .withKafka().with("authentication.mechanisms", "basic").with("authorizer", "none")
+        .with("allow.anonymous", "true");
     source = Files.exists(home.resolve("source")) ? ClusterHarness.combined(1).withKafka() : null;
     if (Files.exists(home.resolve("bucket"))) {
       uploadBucket("stored-" + UUID.randomUUID());

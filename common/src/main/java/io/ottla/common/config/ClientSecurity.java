@@ -40,11 +40,11 @@ public record ClientSecurity(
     @Doc("Whether clients without credentials are accepted as `User:ANONYMOUS`. Defaults to `true` if "
         + "`authentication.mechanisms` is empty, and to `false` otherwise.")
     @Nullable Boolean anonymous,
-    @Name("authorizer") @DefaultValue("none")
+    @Name("authorizer")
     @Doc("How requests are authorized: `acl` enforces the cluster's access control lists (ACLs), and `none` allows "
-        + "every operation. Must be the same on all nodes, because the node that executes a forwarded request "
-        + "authorizes it again.")
-    Authorizer authorizer,
+        + "every operation. Required with `authentication.mechanisms`, and otherwise `none` by default. Must be the "
+        + "same on all nodes, because the node that executes a forwarded request authorizes it again.")
+    @Nullable Authorizer authorizer,
     @Name("super.users") @DefaultValue("")
     @Doc("The principals that may perform every operation regardless of ACLs, as `User:name;Group:name;...`. Must be "
         + "the same on all nodes.")
@@ -102,6 +102,15 @@ public record ClientSecurity(
     return anonymous == null ? mechanisms.isEmpty() : anonymous;
   }
 
+  public boolean enforcesAcls() {
+    return authorizer == Authorizer.ACL;
+  }
+
+  /** Returns whether the cluster authenticates clients. A controller may know that only from its authorizer. */
+  boolean restrictsClients() {
+    return !mechanisms.isEmpty() || enforcesAcls();
+  }
+
   public CertificateNames certificateNames() {
     return new CertificateNames(certificateRules);
   }
@@ -145,9 +154,12 @@ public record ClientSecurity(
     }
     require(!mechanisms.isEmpty() || anonymousAllowed(),
         "allow.anonymous=false needs authentication.mechanisms: otherwise every request would be rejected");
-    require(authorizer == Authorizer.NONE || !mechanisms.isEmpty() || listeners.isEmpty(),
+    require(authorizer != null || mechanisms.isEmpty(),
+        "authentication.mechanisms needs authorizer; on all nodes, set authorizer=acl and super.users to enforce ACLs,"
+            + " or authorizer=none to let every authenticated client perform every operation");
+    require(!enforcesAcls() || !mechanisms.isEmpty() || listeners.isEmpty(),
         "authorizer=acl needs authentication.mechanisms: otherwise all clients would be anonymous");
-    require(authorizer == Authorizer.NONE || !superPrincipals().isEmpty(),
+    require(!enforcesAcls() || !superPrincipals().isEmpty(),
         "authorizer=acl needs super.users: otherwise no user could create the first ACL");
     if (!mechanisms.isEmpty()) {
       listeners.stream().filter(one -> !isEncrypted(one) && !one.isLoopback()).forEach(

@@ -347,7 +347,8 @@ public record NodeConfig(
       @Name("broker.secret.file")
       @Doc("A file with the shared secret (at least 32 characters) with which all nodes of a cluster authenticate "
           + "each other. During a rotation, the file holds a second secret on a separate line. It is reloaded every "
-          + "few seconds. If unset, the internal listener accepts unauthenticated requests.")
+          + "few seconds. Required with client authentication or ACLs, unless the internal listener is on loopback. If "
+          + "unset, that listener accepts unauthenticated requests.")
       @Nullable Path brokerFile,
       @Name("controller.secret.file")
       @Doc("A file with the shared secret with which controllers authenticate each other, in the same format as "
@@ -355,8 +356,8 @@ public record NodeConfig(
           + "cannot vote.")
       @Nullable Path controllerFile,
       @Name("secret.optional") @DefaultValue("false")
-      @Doc("Whether this node, which has a secret, also accepts requests from nodes without a secret. Use it while "
-          + "adding secrets to a running cluster.")
+      @Doc("Whether this node accepts requests from nodes without a secret, although it has a secret or authenticates "
+          + "clients. Use it while adding secrets to a running cluster.")
       boolean optional,
       @Name("ssl.bundle.internal")
       @Doc("The name of the Spring Boot SSL bundle that enables TLS between nodes, in addition to the secrets. The "
@@ -537,8 +538,13 @@ public record NodeConfig(
         "controller.secret.file is set on a broker, which could then vote; give it broker.secret.file only");
     require(!has(Role.CONTROLLER) || (secrets.controllerFile() == null) == (secrets.brokerFile() == null),
         "a controller needs both controller.secret.file and broker.secret.file, or neither");
-    require(!secrets.optional() || secrets.brokerFile() != null,
+    require(!secrets.optional() || secrets.brokerFile() != null || security.restrictsClients(),
         "secret.optional=true without a secret; set broker.secret.file");
+    Listener internal = listener(Listener.INTERNAL);
+    require(!security.restrictsClients() || secrets.brokerFile() != null || secrets.optional() || internal.isLoopback(),
+        "client authentication and ACLs need node secrets: otherwise any caller of " + internal + " can read the"
+            + " password hashes and reset any password; set broker.secret.file, and on controllers"
+            + " controller.secret.file, with secret.optional=true until all nodes of a running cluster have them");
     require(secrets.sslBundle() == null || secrets.brokerFile() != null, "ssl.bundle.internal does not distinguish "
         + "controllers"
         + " from brokers; set broker.secret.file, and on controllers controller.secret.file, as well");

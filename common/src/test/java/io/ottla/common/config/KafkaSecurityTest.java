@@ -16,8 +16,9 @@ class KafkaSecurityTest {
   private static KafkaSecurity read(String host, String settings) {
     Map<String, String> all = new HashMap<>(Map.of("process.roles", "broker", "node.id", "1",
         "controller.quorum.bootstrap.servers", "h:9", "listeners",
-        "CLIENT://127.0.0.1:1,INTERNAL://h:2,KAFKA://" + host + ":3", "sasl.oauthbearer.expected.issuer", "i",
-        "sasl.oauthbearer.expected.audience", "a", "sasl.oauthbearer.jwks.endpoint.url", "https://h/keys"));
+        "CLIENT://127.0.0.1:1,INTERNAL://127.0.0.1:2,KAFKA://" + host + ":3", "sasl.oauthbearer.expected.issuer", "i",
+        "sasl.oauthbearer.expected.audience", "a", "sasl.oauthbearer.jwks.endpoint.url", "https://h/keys", "authorizer",
+        "none"));
     for (String setting : settings.split(" ", -1)) {
       all.put(NAMES.get(setting.substring(0, setting.indexOf('='))), setting.substring(setting.indexOf('=') + 1));
     }

@@ -1,10 +1,12 @@
 package io.ottla.common.config;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatCode;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import java.nio.file.Path;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import org.junit.jupiter.api.Test;
@@ -140,12 +142,14 @@ class NodeConfigTest {
       "CLIENT://0.0.0.0:1|authentication.mechanisms=basic ssl.bundle.client=web|",
       "CLIENT://0.0.0.0:1|authentication.mechanisms=basic listener.security.protocol.map=CLIENT:PLAINTEXT|",
       "CLIENT://127.0.0.1:1|authentication.mechanisms=bearer|expected.issuer",
+      "CLIENT://127.0.0.1:1|authentication.mechanisms=basic authorizer=|set authorizer=acl and super.users",
       "CLIENT://127.0.0.1:1|authorizer=acl super.users=User:a|needs authentication.mechanisms",
       "CLIENT://127.0.0.1:1|authorizer=acl authentication.mechanisms=basic|needs super.users",
       "CLIENT://127.0.0.1:1|super.users=admin|neither User:name",
       "CLIENT://127.0.0.1:1|authentication.mechanisms=digest|not an authentication mechanism"})
   void aListenerIsClosedInAWayThatHolds(String listener, String settings, String problem) {
-    Map<String, String> all = with("listeners", listener + ",INTERNAL://h:2", "process.roles", "broker");
+    Map<String, String> all =
+        with("listeners", listener + ",INTERNAL://127.0.0.1:2", "process.roles", "broker", "authorizer", "none");
     for (String setting : settings.split(" ")) {
       all.put(setting.substring(0, setting.indexOf('=')), setting.substring(setting.indexOf('=') + 1));
     }
@@ -159,8 +163,49 @@ class NodeConfigTest {
   /** Nobody logs in there, but what clients of brokers change is decided there again. */
   @Test
   void aControllerKnowsRightsWithoutWaysToLogIn() {
-    assertThat(read(with("authorizer", "acl", "super.users", "User:a", "listeners", "INTERNAL://h:2")).security()
-        .authorizer()).isEqualTo(ClientSecurity.Authorizer.ACL);
+    assertThat(
+        read(with("authorizer", "acl", "super.users", "User:a", "listeners", "INTERNAL://localhost:2")).security()
+            .enforcesAcls())
+        .isTrue();
+  }
+
+  @ParameterizedTest
+  @CsvSource({"controller, acl, ''", "broker, acl, basic", "broker, none, basic"})
+  void aNodeOfAClusterThatAuthenticatesClientsProtectsItsInternalListener(String role, String authorizer,
+      String mechanisms) {
+    String client = role.equals("broker") ? "CLIENT://127.0.0.1:1," : "";
+    Map<String, String> open = with("process.roles", role, "authorizer", authorizer, "super.users", "User:a",
+        "authentication.mechanisms", mechanisms, "listeners", client + "INTERNAL://127.example:2");
+    assertThatThrownBy(() -> read(open)).hasMessageContainingAll("INTERNAL://127.example:2", "broker.secret.file");
+
+    for (Map<String, String> remedy : List.of(Map.of("listeners", client + "INTERNAL://127.0.0.1:2"),
+        Map.of("secret.optional", "true"),
+        Map.of("broker.secret.file", "b", "controller.secret.file", client.isEmpty() ? "c" : ""))) {
+      Map<String, String> closed = new HashMap<>(open);
+      closed.putAll(remedy);
+      assertThatCode(() -> read(closed)).as(remedy.toString()).doesNotThrowAnyException();
+    }
+  }
+
+  @Test
+  void withoutListenersANodeOfALocalClusterBindsEveryPortToLoopback() {
+    NodeConfig config = read(with("process.roles", "controller,broker", "listeners", "",
+        "controller.quorum.initial.voters", "1@localhost:9090"));
+    assertThat(config.listeners()).hasToString("[CLIENT://127.0.0.1:8082, INTERNAL://127.0.0.1:9090]")
+        .isEqualTo(config.advertised());
+    assertThat(config.managementHost()).isEqualTo("127.0.0.1");
+    assertThat(read(with("listeners", "", "controller.quorum.initial.voters", "2@127.0.0.2:9090,1@[::1]:9090"))
+        .listeners()).hasToString("[INTERNAL://[::1]:9090]");
+  }
+
+  @ParameterizedTest
+  @CsvSource({"controller.quorum.initial.voters, 1@a:9090", "controller.quorum.bootstrap.servers, 10.0.0.1:9090",
+      "advertised.listeners, CLIENT://a:8082"})
+  void aClusterThatSpansMachinesNeedsListeners(String name, String address) {
+    Map<String, String> settings = with("process.roles", "broker", "listeners", "", "controller.quorum.initial.voters",
+        "1@localhost:9090", name, address);
+    assertThatThrownBy(() -> read(settings)).isInstanceOf(ConfigException.class)
+        .hasMessageEndingWith("set listeners=CLIENT://0.0.0.0:8082,INTERNAL://0.0.0.0:9090");
   }
 
   @Test

@@ -215,7 +215,8 @@ final class NodeSettingsTest {
       """)
   void theErrorForAnInvalidUrlOmitsItsCredentials(String name, String url, String problem) {
     Map<String, String> settings = Map.of("process.roles", "broker", "node.id", "1",
-        "controller.quorum.bootstrap.servers", "localhost:9090", "sasl.oauthbearer.jwks.endpoint.token.file", "token", name,
+        "controller.quorum.bootstrap.servers", "localhost:9090", "sasl.oauthbearer.jwks.endpoint.token.file", "token",
+        name,
         url);
     assertThatThrownBy(() -> NodeSettings.read(settings)).message().contains(problem).doesNotContain("hidden");
   }

@@ -24,7 +24,7 @@ class SettingValueTest {
         "1@127.0.0.1:2", "log.dirs", "/a,/b", "durability", "os", "http.api.dialect", "strimzi",
         "http.cors.allowed.origins", "https://a.example,CLIENT=https://b.example", "http.trusted.proxies",
         "10.0.0.0/8,::1", "webhook.allowed.destinations", "public,10.1.0.0/16,hook.example:8443",
-        "authentication.mechanisms", "basic"));
+        "authorizer", "none", "authentication.mechanisms", "basic"));
     List<SettingValue> values = SettingValue.of(config);
     Map<String, String> reported = new HashMap<>();
     values.stream().filter(one -> one.value() != null).forEach(one -> reported.put(one.name(), one.value()));
@@ -32,14 +32,15 @@ class SettingValueTest {
     assertThat(values).extracting(SettingValue::name).isEqualTo(Setting.all().stream().map(Setting::name).toList());
     assertThat(NodeSettings.read(reported)).isEqualTo(config);
     assertThat(values).filteredOn(SettingValue::isDefault).extracting(SettingValue::name)
-        .contains("broker.rack", "authorizer", "kafka.api.max.versions", "http.max.records")
+        .contains("broker.rack", "super.users", "kafka.api.max.versions", "http.max.records")
         .doesNotContain("durability", "log.dirs", "node.id");
   }
 
   @Test
   void settingsThatHoldOrLocateACredentialHaveNoValue() {
     List<SettingValue> values = SettingValue.of(read(Map.of("broker.secret.file", "/hidden/secret",
-        "bootstrap.admin.password.file", "/hidden/password", "authentication.mechanisms", "bearer",
+        "bootstrap.admin.password.file", "/hidden/password", "authorizer", "none", "authentication.mechanisms",
+        "bearer",
         "sasl.oauthbearer.expected.issuer", "issuer", "sasl.oauthbearer.expected.audience", "ottla",
         "sasl.oauthbearer.jwks.endpoint.url", "https://127.0.0.1:1/keys?key=hidden",
         "sasl.oauthbearer.jwks.endpoint.token.file", "/hidden/token")));

@@ -15,8 +15,9 @@ class WebhookSettingsTest {
 
   private static List<AllowedDestination> read(Map<String, String> settings) {
     Map<String, String> all = new HashMap<>(settings);
-    all.putAll(Map.of("process.roles", "broker", "node.id", "101", "controller.quorum.bootstrap.servers", "localhost:9090",
-        NodeConfig.HOST_NAME, "this-host"));
+    all.putAll(
+        Map.of("process.roles", "broker", "node.id", "101", "controller.quorum.bootstrap.servers", "localhost:9090",
+            NodeConfig.HOST_NAME, "this-host"));
     return NodeSettings.read(all).webhooks().allowed();
   }
 

@@ -213,7 +213,8 @@ export default class UsersPage extends Page {
       current: name === view,
     }));
     const disabled = html`Authentication is disabled, so every client can connect without credentials. To enable it,
-      create a user and restart the brokers with <code>authentication.mechanisms=basic</code>.`;
+      create a user and restart the nodes with <code>authentication.mechanisms=basic</code> and an
+      <code>authorizer</code>.`;
     return html`${this.heading('Users', {
       actions: session.me.may.alter_cluster
         ? html`<button class="primary" @click=${create}>${icon('plus')}${label}</button>`

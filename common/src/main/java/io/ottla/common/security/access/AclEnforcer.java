@@ -83,7 +83,7 @@ public final class AclEnforcer {
 
   /** Returns whether ACLs are enabled; otherwise every client has full access. */
   public boolean isEnabled() {
-    return settings.authorizer() == ClientSecurity.Authorizer.ACL;
+    return settings.enforcesAcls();
   }
 
   /**

@@ -54,7 +54,7 @@ public final class TestServer implements AutoCloseable {
   TestServer(Map<String, String> settings, @Nullable Tls tls, KafkaApi... apis) {
     Map<String, String> all = new HashMap<>(Map.of("process.roles", "broker", "node.id", "1",
         "controller.quorum.bootstrap.servers", "127.0.0.1:1", "listeners",
-        "CLIENT://127.0.0.1:0,INTERNAL://127.0.0.1:0,KAFKA://127.0.0.1:0"));
+        "CLIENT://127.0.0.1:0,INTERNAL://127.0.0.1:0,KAFKA://127.0.0.1:0", "authorizer", "none"));
     all.putAll(settings);
     NodeConfig config = NodeSettings.read(all);
     authenticator = new Authenticator(config.security(), () -> image, null, nowMs::get, nowMs::get, meters);

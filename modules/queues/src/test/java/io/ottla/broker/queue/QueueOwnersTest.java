@@ -307,7 +307,9 @@ class QueueOwnersTest {
     assertThat(open.ownerFor(Caller.anonymous("10.0.0.1"), broker.image())).isNull();
     assertThat(open.blockedReason(queue(), broker.image())).isNull();
     assertThat(open.needsOwner(queue().ownedBy(null))).isFalse();
-    assertThat(new QueueOwners(OwnerFixtures.security(Map.of("authentication.mechanisms", "basic")))
-        .blockedReason(queue(), broker.image())).contains("is disabled");
+    assertThat(
+        new QueueOwners(OwnerFixtures.security(Map.of("authorizer", "none", "authentication.mechanisms", "basic")))
+            .blockedReason(queue(), broker.image()))
+        .contains("is disabled");
   }
 }

@@ -61,7 +61,8 @@ class AccessTokensTest {
 
   private final DefaultSslBundleRegistry bundles = new DefaultSslBundleRegistry();
   private final Map<String, String> settings = new HashMap<>(Map.of("process.roles", "broker", "node.id", "1",
-      "controller.quorum.bootstrap.servers", "127.0.0.1:1", "ssl.bundle.client", "web", "authentication.mechanisms",
+      "controller.quorum.bootstrap.servers", "127.0.0.1:1", "ssl.bundle.client", "web", "authorizer", "none",
+      "authentication.mechanisms",
       "bearer", "sasl.oauthbearer.expected.issuer", "https://issuer.test", "sasl.oauthbearer.expected.audience",
       "ottla"));
   /** The Authorization header of each fetch of the key set. */

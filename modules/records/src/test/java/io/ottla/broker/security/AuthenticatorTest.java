@@ -36,7 +36,7 @@ class AuthenticatorTest {
   private long nowMs;
   private final Authenticator authenticator = new Authenticator(
       NodeSettings.read(Map.of("process.roles", "broker", "node.id", "1", "controller.quorum.bootstrap.servers",
-          "127.0.0.1:1", "ssl.bundle.client", "web", "authentication.mechanisms", "basic,mtls",
+          "127.0.0.1:1", "ssl.bundle.client", "web", "authorizer", "none", "authentication.mechanisms", "basic,mtls",
           "ssl.principal.mapping.rules", "RULE:CN=(.*)/$1/")).security(),
       () -> image, null, () -> nowMs, () -> nowMs, new SimpleMeterRegistry());
 

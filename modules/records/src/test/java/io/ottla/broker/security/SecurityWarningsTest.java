@@ -20,7 +20,8 @@ import org.pcollections.TreePSet;
 class SecurityWarningsTest {
   private static ClientSecurity settings(String mechanisms) {
     return NodeSettings.read(Map.of("process.roles", "broker", "node.id", "1", "controller.quorum.bootstrap.servers",
-        "127.0.0.1:1", "ssl.bundle.client", "web", "authentication.mechanisms", mechanisms)).security();
+        "127.0.0.1:1", "ssl.bundle.client", "web", "authorizer", "none", "authentication.mechanisms", mechanisms))
+        .security();
   }
 
   @Test

@@ -66,7 +66,8 @@ class SessionsTest {
 
   private static ClientSecurity settings(String mechanisms) {
     return NodeSettings.read(Map.of("process.roles", "broker", "node.id", "1", "controller.quorum.bootstrap.servers",
-        "127.0.0.1:1", "ssl.bundle.client", "web", "authentication.mechanisms", mechanisms)).security();
+        "127.0.0.1:1", "ssl.bundle.client", "web", "authorizer", "none", "authentication.mechanisms", mechanisms))
+        .security();
   }
 
   private String signIn() {

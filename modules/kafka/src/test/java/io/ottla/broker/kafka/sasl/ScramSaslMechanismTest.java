@@ -57,7 +57,8 @@ class ScramSaslMechanismTest {
 
   private Authenticator authenticator(String mechanisms) {
     return new Authenticator(NodeSettings.read(Map.of("process.roles", "broker", "node.id", "1",
-        "controller.quorum.bootstrap.servers", "127.0.0.1:1", "ssl.bundle.client", "web", "authentication.mechanisms",
+        "controller.quorum.bootstrap.servers", "127.0.0.1:1", "ssl.bundle.client", "web", "authorizer", "none",
+        "authentication.mechanisms",
         mechanisms)).security(), () -> image.security(), null, () -> nowMs, () -> nowMs, meters);
   }
 

@@ -82,7 +82,8 @@ final class ChunkFiles {
         Files.createDirectories(directory);
         DirectoryMode.restrictOrWarn(directory);
       }
-      try (FileChannel file = FileChannel.open(path, Set.of(StandardOpenOption.CREATE, StandardOpenOption.WRITE), OWNER_ONLY)) {
+      try (FileChannel file =
+          FileChannel.open(path, Set.of(StandardOpenOption.CREATE, StandardOpenOption.WRITE), OWNER_ONLY)) {
         copy(chunk, in, meta, file);
       }
       complete = true;
