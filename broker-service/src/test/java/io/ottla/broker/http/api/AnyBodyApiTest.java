@@ -211,6 +211,28 @@ class AnyBodyApiTest {
     return bytes.toByteArray();
   }
 
+  @ParameterizedTest
+  @ValueSource(strings = {"{'records':[{'key':'a','value':1}]}", " {\n 'records': [{'value':{},'partition':0}]}\n",
+      "{'value_schema_id':1,'records':[{'value':1},{'key':null,'headers':{}}]}"})
+  void anEnvelopeIsStoredOnlyWithSplit(String envelope) throws Exception {
+    String body = envelope.replace('\'', '"');
+    for (String type : List.of(JSON, "application/x-www-form-urlencoded")) {
+      assertThat(rejected(post("", type, body), 400, 400).path("message").asText())
+          .contains("POST /topics/{topic}", "split=none");
+    }
+    rejected(post("?skip_invalid=true", JSON, body), 400, 400);
+    post("?split=none", JSON, body);
+    assertThat(values()).containsExactly(body);
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"{'records':[]}", "{'records':3}", "{'records':[1]}", "{'records':[{'timestamp':1}]}",
+      "{'records':[{'value':1,'unit':'m'}]}", "{'records':[{'value':1}],'page':2}", "[{'records':[{'value':1}]}]",
+      "{'records':[{'value':1}]} 2", "{'value_schema_id':1}"})
+  void aBodyThatOnlyResemblesAnEnvelopeIsStored(String body) throws Exception {
+    assertThat(post("", JSON, body.replace('\'', '"')).statusCode()).isEqualTo(200);
+  }
+
   @Test
   void recordHeadersSetTheFieldsOfEveryRecord() throws Exception {
     assertThat(postLines("Record-Key: Zoë\r\nRecord-Header-Trace-ID: é\r\nrecord-header-trace-id: b\r\n"

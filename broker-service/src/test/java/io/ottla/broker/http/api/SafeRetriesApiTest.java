@@ -162,14 +162,15 @@ class SafeRetriesApiTest {
   @Test
   void everythingThatDeterminesTheRecordsIsPartOfTheFingerprint() throws Exception {
     String path = PARTITION + "/records";
-    HttpResponse<String> first = post(path, ONE, KEY, "Record-Header-A: 1", "Record-Header-B: 2");
-    assertReplay(post(path, ONE, KEY, "record-header-b: 2", "Record-Header-A: 1", "X-Attempt: 2"), first);
-    post(path, ONE, KEY + "2");
+    HttpResponse<String> first = post(path, "1", KEY, "Record-Header-A: 1", "Record-Header-B: 2");
+    assertReplay(post(path, "1", KEY, "record-header-b: 2", "Record-Header-A: 1", "X-Attempt: 2"), first);
+    String empty = "{\"records\":[{}]}"; // both endpoints accept it
+    post(path, empty, KEY + "2");
     for (String other : List.of(PARTITION, path + "?split=none", path + "?text_keys=true")) {
-      assertError(post(other, ONE, KEY + "2"), 422, 42210);
+      assertError(post(other, empty, KEY + "2"), 422, 42210);
     }
     for (String header : List.of("Record-Key: a", "ce-subject: a", "Content-Type: text/plain")) {
-      assertError(post(path, ONE, KEY + "2", header), 422, 42210);
+      assertError(post(path, empty, KEY + "2", header), 422, 42210);
     }
     assertThat(broker.values()).hasSize(2);
   }

@@ -74,6 +74,11 @@ public record BodyFormat(Split split, String storedType) {
             : Input.BYTES;
   }
 
+  /** Returns whether the media type is one with which clients send an envelope, on purpose or by default. */
+  boolean mayBeEnvelope() {
+    return split == Split.JSON_VALUES || valueInput() == Input.UNLABELLED;
+  }
+
   /** Returns whether each record is a CloudEvent in the JSON event format. */
   boolean hasStructuredEvents() {
     return MediaTypes.essence(storedType).equals(EVENT);

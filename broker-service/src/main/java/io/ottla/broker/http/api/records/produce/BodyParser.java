@@ -84,7 +84,7 @@ final class BodyParser {
       addTombstone(body);
     } else {
       boolean inspected = structuredEvents || keyField != null;
-      addAll(body, inspected || format.splitsUtf8(body) ? utf8(body, bodies) : body, inspected);
+      addAll(body, notAnEnvelope(inspected || format.splitsUtf8(body) ? utf8(body, bodies) : body), inspected);
     }
     memory.reserve(0);
     return records;
@@ -101,10 +101,21 @@ final class BodyParser {
     } else {
       boolean inspected = structuredEvents || keyField != null;
       boolean utf8 = inspected || format.splitsUtf8(body);
-      source = addValid(body, utf8 ? utf8IfPossible(body, bodies) : body, utf8, inspected);
+      source = addValid(body, notAnEnvelope(utf8 ? utf8IfPossible(body, bodies) : body), utf8, inspected);
     }
     memory.reserve(0);
     return new ValidLines(records, source);
+  }
+
+  /** Returns the text, unless it is an envelope that the request has not asked to store. */
+  private byte[] notAnEnvelope(byte[] text) {
+    if (EnvelopeShape.matches(text) && format.mayBeEnvelope() && !fields.isBinaryEvent()
+        && QueryParameters.text(request, "split") == null) {
+      throw ErrorCode.INVALID_REQUEST.exception("The body is an envelope with 'records', which this endpoint would "
+          + "store as one value. To produce its records, send it to POST /topics/{topic}, without /records. To store "
+          + "the body as it is, add split=none.");
+    }
+    return text;
   }
 
   RecordFields fields() {
