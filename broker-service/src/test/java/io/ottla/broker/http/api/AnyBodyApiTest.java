@@ -251,10 +251,19 @@ class AnyBodyApiTest {
   @ValueSource(strings = {"Record-Key: a\r\nRecord-Key-Base64: YQ==", "Record-Key: a\r\nRecord-Key: b",
       "Record-Key: é", "Record-Key-Base64: !", "Record-Timestamp: 1700000000", "Record-Timestamp: -1",
       "Record-Tombstone: true", "Record-Tombstone: yes", "Record-Header-: a", "Record-Delay: soon",
+      "Record-Header-Tenant: Köln", "Record-Base64-Header-Tenant: Köln", "Record-Base64-Header-: YQ==",
       "Record-Deliver-At: tomorrow", BINARY_EVENT + "ce-subject: %C0%A0", BINARY_EVENT + "ce-id: 2"})
   void anInvalidHeaderIsRejected(String lines) throws Exception {
     assertThat(postLines(lines + "\r\n", ISO_8859_1, "a")).isEqualTo(400);
     assertThat(cluster.untouched()).isTrue();
+  }
+
+  @Test
+  void aHeaderInBase64IsDecoded() throws Exception {
+    HttpResponse<String> response =
+        post("", JSON, "1", "Record-Base64-Header-Tenant", "S8O2bG4=", "Record-Header-Base64-A", "YQ==");
+    assertThat(response.headers().allValues("Warning")).isEmpty();
+    assertThat(headers()).contains("tenant=Köln", "base64-a=YQ==");
   }
 
   @Test

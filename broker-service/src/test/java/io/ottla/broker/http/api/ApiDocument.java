@@ -124,7 +124,7 @@ public final class ApiDocument {
     String type = answer.headers().firstValue("Content-Type").orElse("").replaceAll(";.*", "");
     if (content.has("*/*")) {
       // A record's value has any type and may be empty. The names of its headers are not known in advance.
-      differences.removeIf(difference -> difference.matches("header (record-header|ce)-.*"));
+      differences.removeIf(difference -> difference.matches("header (record-header|record-base64-header|ce)-.*"));
     } else if (answer.body().isEmpty() != content.isEmpty()) {
       differences.add(content.isEmpty() ? "no body is documented" : "a body is documented");
     } else if (content.has(type) && (type.equals(TailType.SSE) || type.equals(TailType.LINES))) {

@@ -39,7 +39,7 @@ class RawRecordApiTest {
   /** Returns the response headers that contain the record's key and headers. */
   private static Map<String, List<String>> stored(HttpResponse<String> response) {
     Map<String, List<String>> headers = new TreeMap<>(response.headers().map());
-    headers.keySet().removeIf(name -> !name.matches("ce-.*|record-(key|header).*"));
+    headers.keySet().removeIf(name -> !name.matches("ce-.*|record-(key|header|base64).*"));
     return headers;
   }
 
@@ -67,8 +67,10 @@ class RawRecordApiTest {
 
     assertThat(response.statusCode()).isEqualTo(200);
     assertThat(response.headers().firstValue("Content-Type")).hasValue("application/octet-stream");
-    assertThat(stored(response))
-        .isEqualTo(Map.of("record-key-base64", List.of("IGs="), "record-header-fine", List.of("1")));
+    assertThat(stored(response)).containsOnlyKeys("record-key-base64", "record-header-fine",
+        "record-base64-header-content-type", "record-base64-header-line", "record-base64-header-text")
+        .containsAllEntriesOf(Map.of("record-key-base64", List.of("IGs="), "record-header-fine", List.of("1"),
+            "record-base64-header-text", List.of("w6k=")));
   }
 
   @Test

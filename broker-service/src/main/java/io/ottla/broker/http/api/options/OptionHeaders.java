@@ -50,7 +50,7 @@ final class OptionHeaders {
     if (!mayBeOption(name) || route.headers().contains(name) || isStored(name, route, request)) {
       return false;
     }
-    if (startsWith(name, 0, HEADER_PREFIX)) {
+    if (startsWith(name, 0, HEADER_PREFIX) || startsWith(name, 0, RawRecordHeaders.BASE64_HEADER_PREFIX)) {
       return !takesRecordHeaders(route);
     }
     if (startsWith(name, 0, EVENT_PREFIX)) {

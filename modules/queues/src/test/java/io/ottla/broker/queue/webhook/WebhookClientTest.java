@@ -249,8 +249,10 @@ class WebhookClientTest {
         "webhook-id", "webhook-timestamp", "webhook-signature", "delivery-count", "record-topic", "record-partition",
         "record-offset", "record-timestamp", "record-key-base64", "ce-type", "record-header-host",
         "record-header-content-length", "record-header-transfer-encoding", "record-header-webhook-signature",
-        "record-header-text").allSatisfy((_, values) -> assertThat(values).hasSize(1));
+        "record-header-text", "record-base64-header-split", "record-base64-header-nul",
+        "record-base64-header-content-type").allSatisfy((_, values) -> assertThat(values).hasSize(1));
     assertThat(request.header("ce-type")).isEqualTo("a%0D%0AAdded:%201");
+    assertThat(request.header("record-base64-header-nul")).isEqualTo("YQBi");
     assertThat(request.header("record-header-text")).isEqualTo("${a} $(b) <c> %0d%0a");
     assertThat(request.header("content-type")).isEqualTo("application/octet-stream");
     assertThat(request.text()).isEqualTo("body");

@@ -16,14 +16,16 @@ import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Converts a record's key and headers to HTTP headers. Producers choose these bytes freely, so this class
- * omits everything that HTTP cannot carry unchanged, and everything that exceeds the size limit.
+ * Converts a record's key and headers to HTTP headers. Producers choose these bytes freely, so this class encodes the
+ * values that HTTP cannot carry unchanged. It omits invalid names, and everything that exceeds the size limit.
  */
 public final class RawRecordHeaders {
   public static final String KEY = "Record-Key";
   public static final String KEY_BASE64 = "Record-Key-Base64";
   public static final String TIMESTAMP = "Record-Timestamp";
   public static final String HEADER_PREFIX = "Record-Header-";
+  /** Does not start with {@link #HEADER_PREFIX}, after which any name may follow. */
+  public static final String BASE64_HEADER_PREFIX = "Record-Base64-Header-";
   /** The name of the record header that stores the media type of the value. */
   public static final String CONTENT_TYPE = "content-type";
   /** The prefixes of CloudEvents attributes in HTTP headers and in record headers. */
@@ -42,7 +44,10 @@ public final class RawRecordHeaders {
   private final @Nullable String contentType;
   private int remaining = MAX_BYTES;
 
-  /** Converts the first record of the list. Its key has priority within the limit, then its CloudEvents attributes. */
+  /**
+   * Converts the first record of the list. Its key has priority within the limit, then its CloudEvents attributes, and
+   * then its printable headers.
+   */
   public RawRecordHeaders(String topic, int partition, PackedRecords records) {
     lines.addAll(List.of(Map.entry("Record-Topic", topic), Map.entry("Record-Partition", Integer.toString(partition)),
         Map.entry("Record-Offset", Long.toString(records.offset(0))),
@@ -53,6 +58,7 @@ public final class RawRecordHeaders {
     }
     String type = null;
     List<Map.Entry<String, String>> others = new ArrayList<>();
+    List<Header> binary = new ArrayList<>();
     for (Header header : records.headers(0)) {
       byte[] value = header.value();
       String name = header.key();
@@ -65,9 +71,13 @@ public final class RawRecordHeaders {
         add(EVENT_PREFIX + name.substring(STORED_EVENT_PREFIX.length()), percentEncoded(value));
       } else if (isPrintable(value)) {
         others.add(Map.entry(HEADER_PREFIX + name, new String(value, US_ASCII)));
+      } else {
+        binary.add(header);
       }
     }
     others.forEach(header -> add(header.getKey(), header.getValue()));
+    binary.forEach(header -> add(BASE64_HEADER_PREFIX + header.key(),
+        Base64.getEncoder().encodeToString(Objects.requireNonNull(header.value()))));
     contentType = type;
   }
 

@@ -59,8 +59,9 @@ public final class BodyProduceController {
   @Operation(operationId = "produceBody", summary = "Produce any body to a topic", description = """
       The body needs no envelope. JSON becomes one record for each value or array element, NDJSON one for each line, \
       and a batch of CloudEvents one for each event. Any other body becomes one record, byte for byte. Each header \
-      `Record-Header-<name>` adds a header to every record. A request with `ce-specversion` is a CloudEvent in binary \
-      mode. The status is 200 only if all records were written, apart from invalid lines that the request skips.""")
+      `Record-Header-<name>` (UTF-8) or `Record-Base64-Header-<name>` adds a header to every record. A request with \
+      `ce-specversion` is a CloudEvent in binary mode. The status is 200 only if all records were written, apart from \
+      invalid lines that the request skips.""")
   @BodyProduceOperation
   @SchemaParameters
   @PostMapping("/topics/{topic}/records")

@@ -1,5 +1,6 @@
 package io.ottla.broker.http.api.records.produce;
 
+import static io.ottla.broker.records.fetch.RawRecordHeaders.BASE64_HEADER_PREFIX;
 import static io.ottla.broker.records.fetch.RawRecordHeaders.CONTENT_TYPE;
 import static io.ottla.broker.records.fetch.RawRecordHeaders.EVENT_PREFIX;
 import static io.ottla.broker.records.fetch.RawRecordHeaders.HEADER_PREFIX;
@@ -65,7 +66,11 @@ final class RecordFields {
     if (name.regionMatches(true, 0, HEADER_PREFIX, 0, HEADER_PREFIX.length())) {
       String stored = suffix(name, HEADER_PREFIX);
       Collections.list(request.getHeaders(name))
-          .forEach(value -> headers.add(new Header(stored, value.getBytes(ISO_8859_1))));
+          .forEach(value -> headers.add(new Header(stored, utf8(value, HEADER_PREFIX, BASE64_HEADER_PREFIX, stored))));
+    } else if (name.regionMatches(true, 0, BASE64_HEADER_PREFIX, 0, BASE64_HEADER_PREFIX.length())) {
+      String stored = suffix(name, BASE64_HEADER_PREFIX);
+      Collections.list(request.getHeaders(name))
+          .forEach(value -> headers.add(new Header(stored, base64(value, BASE64_HEADER_PREFIX + stored))));
     } else if (binaryEvent && name.startsWith(EVENT_PREFIX)) {
       headers.add(new Header(STORED_EVENT_PREFIX + suffix(name, EVENT_PREFIX),
           CloudEvents.decode(name, String.valueOf(single(request, name)))));
@@ -92,17 +97,24 @@ final class RecordFields {
     if (text != null && base64 != null) {
       throw invalid("The headers " + KEY + " and " + KEY_BASE64 + " are mutually exclusive.");
     }
-    if (text != null) {
-      byte[] bytes = text.getBytes(ISO_8859_1);
-      if (!Utf8.isValid(bytes)) {
-        throw invalid("The header " + KEY + " is not valid UTF-8. Send the key's bytes in " + KEY_BASE64 + " instead.");
-      }
-      return bytes;
+    return text != null ? utf8(text, KEY, KEY_BASE64, "") : base64 == null ? null : base64(base64, KEY_BASE64);
+  }
+
+  /** @param suffix completes the name of the header, and that of its alternative in base64 */
+  private static byte[] utf8(String value, String name, String alternative, String suffix) {
+    byte[] bytes = value.getBytes(ISO_8859_1);
+    if (!Utf8.isValid(bytes)) {
+      throw invalid("The header " + name + suffix + " is not valid UTF-8. Send its bytes in " + alternative + suffix
+          + " instead.");
     }
+    return bytes;
+  }
+
+  private static byte[] base64(String value, String name) {
     try {
-      return base64 == null ? null : Base64.getDecoder().decode(base64);
+      return Base64.getDecoder().decode(value);
     } catch (IllegalArgumentException e) {
-      throw invalid("The header " + KEY_BASE64 + " is not valid base64.");
+      throw invalid("The header " + name + " is not valid base64.");
     }
   }
 
