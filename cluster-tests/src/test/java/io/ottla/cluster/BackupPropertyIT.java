@@ -149,7 +149,8 @@ class BackupPropertyIT {
     /** Waits for two deletions in turn, so that a complete pass of retention lies between them. */
     void awaitRetention() {
       for (String canary : List.of("canary-1", "canary-2")) {
-        createWithOldRecord(canary, Map.of());
+        createWithOldRecord(canary, Map.of("retention.ms", "-1"));
+        maintenance.alterConfigs(canary, new Changes(Map.of(), List.of("retention.ms"), false));
         Waiting.until("retention empties " + canary, PATIENCE, () -> topics.offsets(canary, 0).beginning() == 1);
       }
     }

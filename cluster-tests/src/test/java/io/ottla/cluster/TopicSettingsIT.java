@@ -110,8 +110,8 @@ class TopicSettingsIT {
 
   private Reply produce(Node broker, String topic, String timestamp) {
     String body = "{\"records\":[{\"value\":1,\"timestamp\":" + timestamp + "}]}";
-    return ((Result.Responded) cluster.http().post(broker.clientUrl() + "/topics/" + topic, "application/json", body,
-        LIMIT)).reply();
+    return ((Result.Responded) cluster.http().post(broker.clientUrl() + "/topics/" + topic,
+        "application/vnd.kafka.json.v2+json", body, LIMIT)).reply();
   }
 
   private JsonNode records(Node broker, String topic) {

@@ -196,7 +196,7 @@ final class BatchSender {
     return switch (delivery) {
       case Delivery.TooLarge _ -> split(left);
       case Delivery.Responded responded -> settleEach(request, left, responded.entries());
-      case Delivery.SchemaViolation violation -> settleViolations(request, left, violation.reasons());
+      case Delivery.InvalidRecords violation -> settleViolations(request, left, violation.reasons());
       case Delivery.NotWritten notWritten -> new Attempt(left, notWritten.reason(), Retry.SAME_REQUEST);
       case Delivery.Throttled throttled -> new Attempt(left, throttled.reason(), Retry.SAME_REQUEST);
       case Delivery.Unknown unknown -> settleUnknown(left, left, unknown.reason());

@@ -31,12 +31,12 @@ sealed interface Delivery {
   record TooLarge() implements Delivery {}
 
   /**
-   * No record was written because some values violate the topic's schema. The broker may have reported only the first
-   * violations.
+   * No record was written because some records violate the topic's schema or have expired. The broker may have reported
+   * only the first of them.
    *
    * @param reasons the violations of each reported record, by its index in the request; not empty
    */
-  record SchemaViolation(SortedMap<Integer, String> reasons) implements Delivery {}
+  record InvalidRecords(SortedMap<Integer, String> reasons) implements Delivery {}
 
   record Entry(Fate fate, int partition, long offset, @Nullable String reason) {}
 

@@ -40,6 +40,7 @@ final class ProduceClient {
   private static final int TOO_LARGE = 413;
   private static final int UNPROCESSABLE = 422;
   private static final int KEY_IN_USE = 40910;
+  private static final int EXPIRED = 42215;
   private static final int SCHEMA_UNAVAILABLE = 42207;
   /** Added to the client's timeout, so that the server times out first and its own response arrives. */
   private static final Duration MARGIN = Duration.ofSeconds(5);
@@ -48,19 +49,25 @@ final class ProduceClient {
   private final Duration delay;
   private final boolean usesKeys;
   private final Encoding encoding;
+  private final String preference;
   private final AtomicLong requests = new AtomicLong();
   private final Set<String> unavailablePaths = ConcurrentHashMap.newKeySet();
   private final AtomicBoolean hasWarned = new AtomicBoolean();
   private volatile @Nullable Duration statedWindow;
 
-  /** @param usesKeys whether every request has an {@code Idempotency-Key} */
-  ProduceClient(ClusterClient client, String topic, String acks, Duration delay, boolean usesKeys, Encoding encoding) {
+  /**
+   * @param usesKeys whether every request has an {@code Idempotency-Key}
+   * @param restores whether the records are from a backup, so that the broker must accept whatever a cluster has stored
+   */
+  ProduceClient(ClusterClient client, String topic, String acks, Duration delay, boolean usesKeys, Encoding encoding,
+      boolean restores) {
     this.client = client;
     this.path = "/topics/" + ClusterClient.segment(topic) + "?acks=" + ClusterClient.segment(acks) + "&timeout="
         + client.timeout().toMillis();
     this.delay = delay;
     this.usesKeys = usesKeys;
     this.encoding = encoding;
+    this.preference = restores ? "handling=lenient" : "handling=strict";
   }
 
   /**
@@ -94,7 +101,9 @@ final class ProduceClient {
   /** Encodes a request for records of one run, with a new idempotency key if keys are in use. */
   Request request(List<InputRecord> records) {
     byte[] body = body(records);
-    Map<String, String> headers = usesKeys ? Map.of("Idempotency-Key", UUID.randomUUID().toString()) : Map.of();
+    Map<String, String> headers = usesKeys
+        ? Map.of("Prefer", preference, "Idempotency-Key", UUID.randomUUID().toString())
+        : Map.of("Prefer", preference);
     List<Call> calls = encoding.queries(records.getFirst()).stream()
         .map(query -> new Call("POST", path + query, ClusterClient.V2, BINARY, body, headers, false)).toList();
     return new Request(records, calls, requests.incrementAndGet());
@@ -143,7 +152,7 @@ final class ProduceClient {
     if (reply.status() == UNPROCESSABLE && reply.hasErrorField("errors")) {
       SortedMap<Integer, String> violations = violations(reply, count);
       if (!violations.isEmpty())
-        return new Delivery.SchemaViolation(violations);
+        return new Delivery.InvalidRecords(violations);
     }
     // If an error response has per-record results, use them, because they are more precise than the status.
     if (reply.ok() || reply.hasErrorField("offsets")) {
@@ -191,8 +200,9 @@ final class ProduceClient {
             (first, next) -> first.equals(next) ? first : "record");
       }
     }
-    found.replaceAll((index, text) -> "the " + parts.get(index) + " violates the topic's schema: " + text
-        + " (error_code " + reply.errorCode() + ")");
+    int code = reply.errorCode();
+    found.replaceAll((index, text) -> (code == EXPIRED ? text
+        : "the " + parts.get(index) + " violates the topic's schema: " + text) + " (error_code " + code + ")");
     return found;
   }
 

@@ -68,8 +68,9 @@ public final class ProduceRun {
         new BatchSender.Policy(request.retryFor(), target.keyWindow(), target.maxKeys(), request.retryUnknown(),
             request.skipRejected()));
     this.producer = new Producer(
-        new ProduceClient(client, request.topic(), request.acks(), request.delay(), usesKeys, encoding), options, tally,
-        this::acknowledged);
+        new ProduceClient(client, request.topic(), request.acks(), request.delay(), usesKeys, encoding,
+            request.input().fromBackup()),
+        options, tally, this::acknowledged);
   }
 
   /** Produces until the input ends or a fatal error occurs, and returns the exit code. */

@@ -94,9 +94,10 @@ class ProduceRetriesTest {
     Tally tally = new Tally();
     StringBuilder acknowledged = new StringBuilder();
     ClusterClient client = new ClusterClient(List.of(URI.create(SERVER.baseUrl())), Duration.ofSeconds(30));
-    BatchSender sender = new BatchSender(new ProduceClient(client, "t", "all", Duration.ZERO, usesKeys, Encoding.NONE),
-        new BatchSender.Policy(Duration.ofMinutes(1), Duration.ofDays(1), 100_000, false, skipRejected), tally,
-        (input, entry) -> acknowledged.append(input.line() + "@" + entry.offset() + "\n"), () -> {});
+    BatchSender sender =
+        new BatchSender(new ProduceClient(client, "t", "all", Duration.ZERO, usesKeys, Encoding.NONE, false),
+            new BatchSender.Policy(Duration.ofMinutes(1), Duration.ofDays(1), 100_000, false, skipRejected), tally,
+            (input, entry) -> acknowledged.append(input.line() + "@" + entry.offset() + "\n"), () -> {});
     sender.send(IntStream.rangeClosed(1, records)
         .mapToObj(line -> new InputRecord(line, new byte[] {1}, new byte[] {(byte) line}, null, null, List.of()))
         .toList());
@@ -270,7 +271,7 @@ class ProduceRetriesTest {
     responses(results(at(0), TIMED_OUT));
     ClusterClient cluster = new ClusterClient(List.of(URI.create(SERVER.baseUrl())), Duration.ofSeconds(30));
     ProduceTarget target = new Topics(cluster).produceTarget("t");
-    ProduceClient client = new ProduceClient(cluster, "t", "all", Duration.ZERO, true, Encoding.NONE);
+    ProduceClient client = new ProduceClient(cluster, "t", "all", Duration.ZERO, true, Encoding.NONE, false);
     Tally tally = new Tally();
     // The acknowledgment of the first record creates a request, as another send queue could at that time.
     BatchSender sender = new BatchSender(client,
@@ -298,6 +299,16 @@ class ProduceRetriesTest {
     assertThat(outcome.exitCode()).isEqualTo(ExitCode.UNKNOWN_OUTCOME);
     assertThat(outcome.err()).contains("--retry-unknown");
     assertThat(keys()).hasSize(1).containsOnlyNulls();
+  }
+
+  @Test
+  void theBrokerIsAskedToRejectExpiredRecords() {
+    responses(aResponse().withStatus(422).withBody("""
+        {"error_code":42215,"outcome":"refused","errors":[{"record":0,"message":"Raise retention.ms."}]}"""));
+    Outcome outcome = produce("a\n");
+    assertThat(outcome.exitCode()).isEqualTo(ExitCode.FAILED);
+    assertThat(outcome.err()).contains("line 1 rejected: Raise retention.ms. (error_code 42215)");
+    assertThat(requests().getFirst().getHeader("Prefer")).isEqualTo("handling=strict");
   }
 
   @Test

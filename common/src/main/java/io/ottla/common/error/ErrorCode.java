@@ -287,6 +287,8 @@ public enum ErrorCode {
   INVALID_RECORD_SCHEMA(Outcome.REFUSED, false),
   /** The schema that a produce request selects does not exist, has another type, or cannot be registered. */
   RECORD_SCHEMA_UNAVAILABLE(Outcome.REFUSED, false),
+  /** A produced record is older than its topic's {@code retention.ms}, so it could be deleted immediately. */
+  RECORD_EXPIRED(Outcome.REFUSED, false),
   /** A batch of records has no entries, too many entries, or invalid entry ids. */
   INVALID_PRODUCE_BATCH(Outcome.REFUSED, false);
 

@@ -76,6 +76,7 @@ public record HttpError(int status, int errorCode) {
       case INVALID_PRODUCE_BATCH -> new HttpError(422, 42208);
       case IDEMPOTENCY_KEY_REUSED -> new HttpError(422, 42210);
       case SCHEMA_VIOLATION -> new HttpError(422, 42211);
+      case RECORD_EXPIRED -> new HttpError(422, 42215);
       case DESTINATION_NOT_ALLOWED -> new HttpError(422, 42212);
       case INVALID_SCHEMA -> new HttpError(422, 42213);
       case INVALID_MIRROR_SOURCE -> new HttpError(422, 42214);

@@ -107,6 +107,12 @@ public final class BatchValidator {
     }
   }
 
+  /** Returns why a client's record, in any protocol, may not have this many headers, or null if it may. */
+  public static @Nullable String headerCountProblem(int headers) {
+    return headers <= MAX_HEADERS ? null
+        : "The record has " + headers + " headers, and the limit is " + MAX_HEADERS + ".";
+  }
+
   /** Validates everything but the records, and returns the size of the batch. */
   private static int checkFrame(ByteBuffer buffer, int at, int limit, AppendLimits limits, int forbiddenBits) {
     String problem = headerProblem(buffer, at, limit);
@@ -169,9 +175,9 @@ public final class BatchValidator {
             ? new RecordError(expected, ErrorCode.INVALID_REQUEST,
                 "The topic is compacted, so every record needs a key.")
             : limits.times().rejection(expected, cursor.timestamp(), nowMs);
-        if (fromClient && cursor.headerCount() > MAX_HEADERS) {
-          rejection = new RecordError(expected, ErrorCode.INVALID_REQUEST,
-              "The record has " + cursor.headerCount() + " headers, and the limit is " + MAX_HEADERS + ".");
+        String tooManyHeaders = fromClient ? headerCountProblem(cursor.headerCount()) : null;
+        if (tooManyHeaders != null) {
+          rejection = new RecordError(expected, ErrorCode.INVALID_REQUEST, tooManyHeaders);
         }
         if (rejection != null) {
           rejected.add(rejection);

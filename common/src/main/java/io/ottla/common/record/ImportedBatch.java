@@ -35,8 +35,11 @@ public final class ImportedBatch {
     while (cursor.next()) {
       require(cursor.offsetDelta() >= 0 && cursor.offset() > lastRecordOffset
           && cursor.offset() <= this.batch.lastOffset(), "the offsets of the records are out of order");
-      require(cursor.headerCount() <= BatchValidator.MAX_HEADERS,
-          "a record has more than " + BatchValidator.MAX_HEADERS + " headers");
+      // Dead letters and the records of older releases can have more headers than a client may send.
+      if (cursor.headerCount() > expansion.maxBytes() / ObjectSize.HEADER) {
+        throw new RecordsTooLargeException("the " + cursor.headerCount() + " headers of a record take more than "
+            + expansion.maxBytes() + " bytes of memory");
+      }
       if (lastRecordOffset < 0 && BatchFormat.isGuarded(bytes, 0)) {
         guard = cursor.guard();
         require(guard != null, "the request marker is invalid");

@@ -5,7 +5,7 @@ import java.util.List;
 /** Estimates the heap size of a record object. The estimate is an upper bound. */
 public final class ObjectSize {
   private static final int RECORD = 160;
-  private static final int HEADER = 112;
+  static final int HEADER = 112;
 
   private ObjectSize() {
   }

@@ -96,7 +96,7 @@ export default class ProducePage extends TopicPage {
     return {
       method: 'POST',
       path: path`/topics/${this.topic}` + query,
-      headers: { 'Content-Type': type, 'Idempotency-Key': this.#idempotencyKey },
+      headers: { 'Content-Type': type, 'Idempotency-Key': this.#idempotencyKey, Prefer: 'handling=strict' },
       body,
     };
   }

@@ -19,8 +19,11 @@ import java.net.http.HttpRequest.BodyPublishers;
 import java.net.http.HttpResponse;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.time.Duration;
+import java.util.Collections;
 import java.util.List;
 import java.util.UUID;
+import java.util.function.IntFunction;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import java.util.zip.GZIPOutputStream;
@@ -39,6 +42,7 @@ class SafeRetriesApiTest {
   private static final String ONE = "{\"records\":[{\"value\":1}]}";
   private static final String TWO = "{\"records\":[{\"value\":2},{\"value\":3}]}";
   private static final String KEY = "Idempotency-Key: k";
+  private static final String PROXY_TYPE = "Content-Type: application/vnd.kafka.json.v2+json";
   private static final String REPLAYED = "Idempotency-Replayed";
   private static final String WINDOW = "Idempotency-Window-Ms";
 
@@ -397,6 +401,60 @@ class SafeRetriesApiTest {
     }
     assertThat(session(1, 0, TWO).statusCode()).isEqualTo(200);
     assertThat(broker.values()).hasSize(4);
+  }
+
+  private static String aged(Duration age) {
+    return "{\"records\":[{\"key\":1,\"value\":1},{\"key\":2,\"value\":2,\"timestamp\":"
+        + (System.currentTimeMillis() - age.toMillis()) + "}]}";
+  }
+
+  @Test
+  void anExpiredRecordFailsTheWholeRequestUnlessItIsAReplay() throws Exception {
+    String old = aged(Duration.ofDays(8));
+    for (HttpResponse<String> response : List.of(post(TOPIC, old), post(TOPIC, old, KEY), session(0, 0, old),
+        post(TOPIC, old, PROXY_TYPE, "Prefer: handling=strict"), post(TOPIC, old, "Prefer: handling=lenient"),
+        post(TOPIC + "/records", "1", "Record-Timestamp: 2020-01-01T00:00:00Z"),
+        post(TOPIC + "/records?skip_invalid=true", "1", "Record-Timestamp: 2020-01-01T00:00:00Z"))) {
+      assertError(response, 422, 42215);
+      assertThat(response.body()).contains("retention.ms", "\"outcome\":\"refused\"");
+    }
+    assertThat(post(TOPIC, old).body()).contains("\"errors\":[{\"record\":1,");
+    assertThat(broker.values()).isEmpty();
+
+    String young = aged(Duration.ofDays(6));
+    HttpResponse<String> first = post(TOPIC, young, KEY);
+    broker.set("retention.ms", "86400000");
+    assertReplay(post(TOPIC, young, KEY), first);
+  }
+
+  @Test
+  void anOldRecordIsAcceptedFromAProxysClientOrIfRetentionIgnoresItsTimestamp() throws Exception {
+    String old = aged(Duration.ofDays(8));
+    assertThat(post(TOPIC, old, PROXY_TYPE).statusCode()).isEqualTo(200);
+    assertThat(post(V3, "{\"timestamp\":\"2020-01-01T00:00:00Z\"}").body()).startsWith("{\"error_code\":200");
+    for (List<String> setting : List.of(List.of("retention.ms", "-1", "1000"),
+        List.of("message.timestamp.type", "LogAppendTime", "CreateTime"),
+        List.of("cleanup.policy", "compact", "compact,delete"))) {
+      broker.set(setting.get(0), setting.get(1));
+      assertThat(post(TOPIC, old).statusCode()).as(setting.getFirst()).isEqualTo(200);
+      broker.set(setting.get(0), setting.get(2));
+      assertError(post(TOPIC, old), 422, 42215);
+    }
+  }
+
+  @Test
+  void onlyARestoreMayExceedTheLimitOnHeaders() throws Exception {
+    IntFunction<String> headers =
+        count -> "\"headers\":[" + String.join(",", Collections.nCopies(count, "{\"name\":\"\"}")) + "]";
+    String excessive = "{\"records\":[{\"value\":1," + headers.apply(10_001) + "}]}";
+    for (HttpResponse<String> response : List.of(post(TOPIC, excessive), post(TOPIC, excessive, PROXY_TYPE, KEY),
+        post(V3, "{" + headers.apply(10_001) + "}"))) {
+      assertThat(response.body()).contains("\"error_code\":400", "10001 headers, and the limit is 10000");
+    }
+    assertThat(broker.values()).isEmpty();
+    post(TOPIC, "{\"records\":[{\"value\":1," + headers.apply(10_000) + "}]}", KEY);
+    post(TOPIC, excessive, PROXY_TYPE, "Prefer: handling=lenient");
+    assertThat(broker.values()).hasSize(2);
   }
 
   @Test

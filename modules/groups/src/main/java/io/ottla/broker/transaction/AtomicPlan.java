@@ -2,6 +2,7 @@ package io.ottla.broker.transaction;
 
 import io.ottla.broker.records.produce.EncodedRecords;
 import io.ottla.broker.records.produce.GuardedRouting;
+import io.ottla.broker.records.produce.Handling;
 import io.ottla.broker.records.produce.PartitionWrite;
 import io.ottla.broker.records.produce.ProduceRequest;
 import io.ottla.broker.records.produce.ProduceRules;
@@ -59,7 +60,7 @@ final class AtomicPlan {
     records = encoded.records();
     GuardedRouting routing = new GuardedRouting(records, marker);
     byTopic.forEach((name, indexes) -> {
-      assign(Objects.requireNonNull(found.get(name)), indexes, routing, image);
+      assign(Objects.requireNonNull(found.get(name)), indexes, routing, image, command.handling());
       // The keys of one topic have one schema, and a record without a key may have none.
       keySchemas.add(indexes.stream().mapToInt(encoded::keySchemaId).max().orElseThrow());
     });
@@ -77,13 +78,17 @@ final class AtomicPlan {
     return false;
   }
 
-  private void assign(TopicImage topic, List<Integer> indexes, GuardedRouting routing, MetadataImage image) {
+  private void assign(TopicImage topic, List<Integer> indexes, GuardedRouting routing, MetadataImage image,
+      Handling handling) {
     ProduceRules rules = ProduceRules.of(image, topic);
+    if (handling == Handling.STRICT) {
+      rules.requireUnexpired(records, indexes.stream().mapToInt(Integer::intValue), routing.marker().timeMs());
+    }
     int count = topic.partitions().size();
     partitionCounts.add(count);
     for (int index : indexes) {
       int partition = routing.partition(index, count, count);
-      RecordResult.Failed rejection = rules.rejection(records, index, partition, SchemaCheck.PASSED);
+      RecordResult.Failed rejection = rules.rejection(records, index, partition, SchemaCheck.PASSED, handling);
       if (rejection != null) {
         throw ProduceRequest.invalid(index, rejection);
       }

@@ -77,7 +77,8 @@ final class AtomicRequest {
     this.router = context.router();
     this.deadlineMs = router.nowMs() + Math.min(command.timeoutMs(), MAX_TIMEOUT_MS);
     RequestMarker marker = RequestMarker.of(new ProduceGuard(Objects.requireNonNullElseGet(command.key(),
-        () -> new ProduceGuard.IdempotencyKey(UUID.randomUUID().toString(), 0)), null), router.callers(), 0);
+        () -> new ProduceGuard.IdempotencyKey(UUID.randomUUID().toString(), 0)), null), router.callers(),
+        router.recordTimeMs());
     this.routing = new GuardedRouting(ProducerRecords.of(command.records()), marker);
     this.id = TransactionalIds.ATOMIC_WRITE_PREFIX + marker.digest();
     AtomicWriteCommand.Commit commit = command.commit();

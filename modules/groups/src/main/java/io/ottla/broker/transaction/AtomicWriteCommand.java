@@ -1,6 +1,7 @@
 package io.ottla.broker.transaction;
 
 import io.ottla.broker.group.core.OffsetCommit;
+import io.ottla.broker.records.produce.Handling;
 import io.ottla.broker.records.produce.ProduceGuard.IdempotencyKey;
 import io.ottla.broker.records.produce.ProducerRecord;
 import io.ottla.broker.records.typed.RecordEncodings;
@@ -21,7 +22,7 @@ import org.jspecify.annotations.Nullable;
  * @param encodings describes the keys and values, which a typed topic or a selected schema may convert
  */
 public record AtomicWriteCommand(List<String> topics, List<ProducerRecord> records, @Nullable Commit commit,
-    int timeoutMs, @Nullable IdempotencyKey key, RecordEncodings encodings) {
+    int timeoutMs, @Nullable IdempotencyKey key, RecordEncodings encodings, Handling handling) {
   /** The limit keeps the result of a write within {@link AtomicWrite#MAX_RESULT_LENGTH}. */
   public static final int MAX_PARTITIONS = 2_500;
 

@@ -16,6 +16,7 @@ import io.ottla.broker.group.core.TopicPartition;
 import io.ottla.broker.partition.AppendOutcome;
 import io.ottla.broker.records.ClusterRecordGateway;
 import io.ottla.broker.records.FakePartitions;
+import io.ottla.broker.records.produce.Handling;
 import io.ottla.broker.records.produce.ProduceGuard;
 import io.ottla.broker.records.produce.ProducerRecord;
 import io.ottla.broker.records.routing.GatewayLimits;
@@ -169,8 +170,14 @@ class AtomicWriteTest {
     return gateway.write(
         new AtomicWriteCommand(entries.stream().map(Entry::topic).toList(),
             entries.stream().map(Entry::record).toList(), commit, timeoutMs,
-            key == null ? null : new ProduceGuard.IdempotencyKey(key, entries.size()), encodings),
+            key == null ? null : new ProduceGuard.IdempotencyKey(key, entries.size()), encodings, Handling.STRICT),
         caller, groups, HeldMemory.unlimited());
+  }
+
+  @Test
+  void anExpiredRecordFailsTheWrite() {
+    Entry expired = new Entry("credits", new ProducerRecord(0, 1L, null, null, List.of()));
+    fails(ErrorCode.RECORD_EXPIRED, () -> write(null, List.of(to("debits", 0, null, "-5"), expired)));
   }
 
   private static List<String> places(AtomicWriteResult result) {
@@ -342,7 +349,7 @@ class AtomicWriteTest {
 
   @Test
   void aRecordThatOnlyItsLeaderRejectsAbortsTheTransaction() {
-    Entry future = new Entry("credits", new ProducerRecord(1, peer.nowMs + 100_000_000, null, new byte[1], List.of()));
+    Entry future = new Entry("credits", new ProducerRecord(1, Long.MAX_VALUE / 2, null, new byte[1], List.of()));
     assertThat(fails(ErrorCode.INVALID_TIMESTAMP,
         () -> write("k", List.of(to("debits", 0, null, "1"), to("credits", 1, null, "1"), future))))
         .hasMessageStartingWith("Record 2 ");

@@ -11,6 +11,7 @@ import io.ottla.broker.queue.core.LetterPosition;
 import io.ottla.broker.queue.core.QueueState;
 import io.ottla.broker.queue.core.ReplayWindow;
 import io.ottla.broker.records.produce.Acks;
+import io.ottla.broker.records.produce.Handling;
 import io.ottla.broker.records.produce.ProduceCommand;
 import io.ottla.broker.records.produce.ProduceGuard;
 import io.ottla.broker.records.produce.ProducerRecord;
@@ -364,6 +365,6 @@ final class DeadLetterWriter {
     inDoubt.add(lease);
     ProduceGuard guard = new ProduceGuard(DeadLetter.idempotencyKey(store.definition(), lease), null);
     return services.records().produce(new ProduceCommand(target, List.of(letter), Acks.ALL, PRODUCE_TIMEOUT_MS,
-        Validation.WITHOUT_SCHEMA).guardedBy(guard), held).getFirst();
+        Validation.WITHOUT_SCHEMA).withHandling(Handling.LENIENT).guardedBy(guard), held).getFirst();
   }
 }

@@ -201,7 +201,7 @@ public final class ClusterRecordGateway implements RecordGateway {
       return guarded(command, fence, image, topic).run(check, memory);
     }
     return new ProduceRequest(command, router.callers(), topic, rules(image, topic), clock, this::batcher, sender)
-        .run(check.apply(command), memory);
+        .run(check.apply(command), view.recordTimeMs(), memory);
   }
 
   private GuardedRequest guarded(ProduceCommand command, @Nullable KeyFence fence, MetadataImage image,

@@ -82,7 +82,8 @@ public enum ErrorResponse {
       ErrorCode.OFFSET_MISMATCH, "The partition ends at offset 58, but the request expects offset 57.",
       ResponseHeader.ETAG),
   KEY_REUSED("A value is missing or invalid (422), the body is empty (42206), the idempotency key or sequence number "
-      + "was used for a different request (42210), or a value does not match the topic's schema (42211).",
+      + "was used for a different request (42210), a value does not match the topic's schema (42211), or a record is "
+      + "older than the topic's `retention.ms` (42215).",
       ErrorCode.IDEMPOTENCY_KEY_REUSED, "The idempotency key was used for a different request. Use a new key.",
       ResponseHeader.IDEMPOTENCY_WINDOW_MS),
   TRIMMED("The offset is before the log start (41001). Continue at `Log-Start-Offset`.", ErrorCode.OFFSET_TRIMMED,

@@ -50,7 +50,8 @@ public final class RecordSchemas {
       int partition, long offset,
       @Schema(description = "For a malformed search filter: the index of the first wrong character.") int position,
       @Schema(description = "With status 410 of the metadata log: the index of its first entry.") long logStartIndex,
-      @Schema(description = "With 42211 of an atomic write: the first ten violations.") List<SchemaViolation> errors,
+      @Schema(
+          description = "With 42211 or 42215 of an atomic write: the first invalid records.") List<SchemaViolation> errors,
       @Schema(description = "If no receipt was accepted: the result of each one.") List<Object> results) {}
 
   @Schema(description = "The request has failed, or its outcome is unknown. `offsets` is present if the records "
@@ -60,7 +61,8 @@ public final class RecordSchemas {
       Outcome outcome, @Schema(description = REQUEST_ID) String requestId, List<ProduceResult> offsets,
       @Schema(description = "For a body without an envelope: the invalid line, counted from 1.") int line,
       @Schema(description = "With status 412: the offset that the partition's next record gets.") long endOffset,
-      @Schema(description = "With 42211: the first ten violations of the topic's schema.") List<SchemaViolation> errors,
+      @Schema(description = "With 42211: the first ten violations of the topic's schema. With 42215: the first "
+          + "expired records.") List<SchemaViolation> errors,
       @Nullable Integer keySchemaId, @Nullable Integer valueSchemaId) {}
 
   @Required({"record", "path", "message"})

@@ -18,8 +18,10 @@ import io.ottla.common.record.TimestampRules;
 import io.ottla.common.record.TransactionMarker;
 import io.ottla.common.record.WriteGuard;
 import java.nio.ByteBuffer;
+import java.util.Collections;
 import java.util.List;
 import java.util.UUID;
+import java.util.function.IntFunction;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -99,6 +101,18 @@ class StoredBatchesTest {
       assertThat(layout(stored)).containsExactly("0-0 records");
       assertThat(stored.problem()).isNull();
     }
+  }
+
+  @Test
+  void onlyTheHeapLimitsTheHeadersOfARecord() {
+    IntFunction<StoredBatches> withHeaders = count -> {
+      BatchBuilder builder = new BatchBuilder(0);
+      builder.add(Batches.NOW, null, null, Collections.nCopies(count, new Header("", null)));
+      return stored(0, at(0, builder.build(Compression.NONE)));
+    };
+    // The REST API counts ten bytes for each header, so this many fit the default max.message.bytes.
+    assertThat(layout(withHeaders.apply(104_858))).containsExactly("0-0 records");
+    assertThat(withHeaders.apply(500_000).problem()).contains("500000 headers", "heap size");
   }
 
   @Test

@@ -26,7 +26,7 @@ record DraftRegistration(SchemaSelector selector, Validation validation) {
       long partition = records.partition(i);
       boolean exists = partition == ProducerRecords.NONE || (partition >= 0 && partition < topic.partitions().size());
       RecordResult.Failed failed = rules.computeIfAbsent(topic.name(), _ -> ProduceRules.of(image, topic))
-          .rejection(records, i, exists ? 0 : PartitionChooser.UNKNOWN, SchemaCheck.PASSED);
+          .rejection(records, i, exists ? 0 : PartitionChooser.UNKNOWN, SchemaCheck.PASSED, Handling.STANDARD);
       if (failed != null && dryRun.problem(i) == null) {
         rejections.accept(i,
             new Problem(failed.code(), failed.message(), RecordPart.VALUE, null, validation != Validation.ALL_FIRST));

@@ -93,6 +93,7 @@ public final class GuardedRequest {
   public List<RecordResult> run(Function<ProduceCommand, SchemaCheck> schemaCheck, HeldMemory memory) {
     try {
       schema = schemaCheck.apply(command);
+      rules.requireUnexpired(command, records, marker.timeMs());
     } catch (OttlaException e) {
       // A replay needs no current schema, so it also succeeds without a controller.
       if ((e.code().retriable() && e.code() != ErrorCode.CONTROLLER_NOT_AVAILABLE)
@@ -228,7 +229,8 @@ public final class GuardedRequest {
       if (partition != PartitionChooser.UNKNOWN) {
         writes.computeIfAbsent(partition, number -> new GuardedWrite(number, records, results)).add(i);
       }
-      RecordResult.Failed rejection = results.isKnown(i) ? null : rules.rejection(records, i, partition, schema);
+      RecordResult.Failed rejection =
+          results.isKnown(i) ? null : rules.rejection(records, i, partition, schema, command.handling());
       if (rejection != null) {
         reject(i, rejection);
       }

@@ -13,9 +13,9 @@ import org.jspecify.annotations.Nullable;
  * @param encodings describes the keys and values, which a typed topic or a selected schema may convert
  */
 public record ProduceCommand(String topic, List<ProducerRecord> records, Acks acks, int timeoutMs,
-    Validation validation, @Nullable ProduceGuard guard, RecordEncodings encodings) {
+    Validation validation, @Nullable ProduceGuard guard, RecordEncodings encodings, Handling handling) {
   public ProduceCommand(String topic, List<ProducerRecord> records, Acks acks, int timeoutMs, Validation validation) {
-    this(topic, records, acks, timeoutMs, validation, null, RecordEncodings.BYTES);
+    this(topic, records, acks, timeoutMs, validation, null, RecordEncodings.BYTES, Handling.STANDARD);
   }
 
   public ProduceCommand(String topic, List<ProducerRecord> records, Acks acks, int timeoutMs) {
@@ -24,19 +24,23 @@ public record ProduceCommand(String topic, List<ProducerRecord> records, Acks ac
 
   /** Returns this command with a guard, which raises its acks to {@link Acks#ALL}. */
   public ProduceCommand guardedBy(ProduceGuard given) {
-    return new ProduceCommand(topic, records, Acks.ALL, timeoutMs, validation, given, encodings);
+    return new ProduceCommand(topic, records, Acks.ALL, timeoutMs, validation, given, encodings, handling);
   }
 
   public ProduceCommand withEncodings(RecordEncodings given) {
-    return new ProduceCommand(topic, records, acks, timeoutMs, validation, guard, given);
+    return new ProduceCommand(topic, records, acks, timeoutMs, validation, guard, given, handling);
   }
 
   public ProduceCommand withValidation(Validation given) {
-    return new ProduceCommand(topic, records, acks, timeoutMs, given, guard, encodings);
+    return new ProduceCommand(topic, records, acks, timeoutMs, given, guard, encodings, handling);
+  }
+
+  public ProduceCommand withHandling(Handling given) {
+    return new ProduceCommand(topic, records, acks, timeoutMs, validation, guard, encodings, given);
   }
 
   /** Returns this command with its records in their stored form. */
   ProduceCommand withRecords(ProducerRecords stored) {
-    return new ProduceCommand(topic, stored, acks, timeoutMs, validation, guard, RecordEncodings.BYTES);
+    return new ProduceCommand(topic, stored, acks, timeoutMs, validation, guard, RecordEncodings.BYTES, handling);
   }
 }

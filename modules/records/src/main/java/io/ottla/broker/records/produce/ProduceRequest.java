@@ -59,7 +59,9 @@ public final class ProduceRequest {
     this.results = new RecordResults(records.size());
   }
 
-  public List<RecordResult> run(SchemaCheck schema, HeldMemory memory) {
+  /** @param timeMs the time at which the request was received, in milliseconds since the epoch */
+  public List<RecordResult> run(SchemaCheck schema, long timeMs, HeldMemory memory) {
+    rules.requireUnexpired(command, records, timeMs);
     Collection<PartitionWrite> writes = partitionRecords(schema);
     long batches = rules.batchMemory(sizeInBytes, writes.size());
     memory.addUpToAll(batches); // capped, so that even the largest request can run when it is alone
@@ -120,7 +122,7 @@ public final class ProduceRequest {
     for (int i = 0; i < records.size(); i++) {
       sizeInBytes += records.maxSizeInBatch(i);
       int partition = chooser.choose(records, i);
-      RecordResult.Failed rejection = rules.rejection(records, i, partition, schema);
+      RecordResult.Failed rejection = rules.rejection(records, i, partition, schema, command.handling());
       if (rejection == null) {
         byPartition.computeIfAbsent(partition, begin).add(i);
       } else if (command.validation() == Validation.ALL_FIRST) {

@@ -78,6 +78,11 @@ public final class LeaderRouter {
     return view.image();
   }
 
+  /** See {@link BrokerView#recordTimeMs}. */
+  public long recordTimeMs() {
+    return view.recordTimeMs();
+  }
+
   /** Waits briefly for the latest committed metadata, and returns whether it arrived. */
   public boolean catchUp() {
     try {

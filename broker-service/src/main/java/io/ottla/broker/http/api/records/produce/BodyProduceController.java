@@ -13,6 +13,7 @@ import io.ottla.broker.http.api.StartedInterceptor;
 import io.ottla.broker.http.api.Warnings;
 import io.ottla.broker.queue.DelayWarnings;
 import io.ottla.broker.records.RecordGateway;
+import io.ottla.broker.records.produce.Handling;
 import io.ottla.broker.records.produce.ProduceCommand;
 import io.ottla.broker.records.produce.ProducerRecord;
 import io.ottla.broker.records.produce.RecordResults;
@@ -100,13 +101,13 @@ public final class BodyProduceController {
     if (skipping != null) {
       BodyParser.ValidLines valid = parser.parseValid(body, bodies);
       warnOfDelays(topic, valid.records(), response);
-      skipping.run(new ProduceCommand(topic, valid.records(), query.acks(), query.timeoutMs()).withEncodings(encodings),
-          valid.source(), guard, query.async());
+      skipping.run(new ProduceCommand(topic, valid.records(), query.acks(), query.timeoutMs()).withEncodings(encodings)
+          .withHandling(Handling.STRICT), valid.source(), guard, query.async());
       return;
     }
     List<ProducerRecord> parsed = parser.parse(body, bodies); // modifies the body
-    ProduceCommand command =
-        new ProduceCommand(topic, parsed, query.acks(), query.timeoutMs(), Validation.ALL_FIRST, null, encodings);
+    ProduceCommand command = new ProduceCommand(topic, parsed, query.acks(), query.timeoutMs(), Validation.ALL_FIRST,
+        null, encodings, Handling.STRICT);
     RecordResults results = RecordResults.of(guard.produce(records, command, ApiFilter.memory(request), response));
     warnOfDelays(topic, parsed, response);
     respond(topic, results, query.async(), request, response);

@@ -91,7 +91,7 @@ public final class ProduceController {
         listener.allowsRepeatedPartition(), limits.maxRecords(), new RecordDelays(cluster, topic), memory);
     memory.reserve(0);
     ProduceCommand command = new ProduceCommand(topic, parsed, query.acks(), query.timeoutMs(), Validation.SCHEMA_FIRST,
-        null, format.encodings(parsed, schemas, query.textKeys()));
+        null, format.encodings(parsed, schemas, query.textKeys()), RequestHandling.of(request));
     RecordResults results;
     try {
       results = RecordResults.of(guard.produce(records, command, memory, response));

@@ -36,7 +36,7 @@ import java.lang.annotation.RetentionPolicy;
         @ExampleObject(name = "keyed", summary = "Two records with keys",
             value = "{'records':[{'key':'user-7','value':{'amount':12}},{'key':'user-8','value':{'amount':3}}]}"),
         @ExampleObject(name = "everything", summary = "All fields of a record", value = """
-            {"records":[{"key":"user-7","value":{"amount":12},"partition":0,"timestamp":1700000000000,
+            {"records":[{"key":"user-7","value":{"amount":12},"partition":0,"timestamp":null,
             "headers":{"trace":"abc","empty":null}}]}"""),
         @ExampleObject(name = "tombstone", summary = "Delete a key from a compacted topic",
             value = "{'records':[{'key':'user-8','value':null}]}")}),

@@ -51,7 +51,8 @@ public final class RawRecordController {
     this.decodings = decodings;
   }
 
-  @Operation(operationId = "readRecord", summary = "Read the value of one record", description = """
+  @Operation(operationId = "readRecord", summary = "Read the value of one record",
+      description = """
       The body is the record's value, byte for byte, and the Content-Type is the record's header `content-type`. The \
       response has the record's headers as `Record-Header-<name>`, or as `Record-Base64-Header-<name>` if they are \
       not printable ASCII, and its CloudEvents attributes as `ce-<name>`. A browser runs no scripts in a stored page.""")
