@@ -15,7 +15,7 @@ class DecimalWarningsApiTest {
   }
 
   @Test
-  void everyRegistrationOfAMisleadingDecimalSucceedsWithWarnings() throws Exception {
+  void everyRegistrationOfAnIgnoredDecimalSucceedsWithAWarning() throws Exception {
     ApiServer.freshCluster();
     String schema = """
         {'type':'record','name':'R','fields':[{'name':'tax','type':'bytes','logicalType':'decimal'},
@@ -23,7 +23,7 @@ class DecimalWarningsApiTest {
 
     List<String> first = register("amounts", schema);
 
-    assertThat(first).hasSize(2).asString().contains("R.tax is treated as plain bytes", "R.net means 8083333.60");
+    assertThat(first).singleElement().asString().contains("R.tax is treated as plain bytes");
     assertThat(register("amounts", schema)).isEqualTo(first);
     assertThat(register("blobs", "'bytes'")).isEmpty();
   }

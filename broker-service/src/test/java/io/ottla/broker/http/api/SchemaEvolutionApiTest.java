@@ -241,6 +241,15 @@ class SchemaEvolutionApiTest {
   }
 
   @Test
+  void aValueThatNeedsADecimalDefaultInDigitsIsRejected() throws Exception {
+    avro("orders-value", contact(
+        ",{'name':'net','type':{'type':'bytes','logicalType':'decimal','precision':12,'scale':2},'default':'0.00'}"));
+    assertThat(post(422, BODY, JSON, "{'id':1}").body()).contains("42211", "/net", "8083333.60");
+    post(200, BODY, JSON, "{'id':1,'net':'0.00'}");
+    assertThat(values()).containsExactly("0000000001020200");
+  }
+
+  @Test
   void aTopicSettingKeepsTheBytesOfKeys() throws Exception {
     avro("orders-key", "'int'");
     set("key.schema.validation", "full");

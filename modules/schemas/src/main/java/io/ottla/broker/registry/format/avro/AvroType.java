@@ -23,6 +23,9 @@ final class AvroType {
     final AvroType type;
     /** The encoded default, or null if the field has no valid default. */
     byte @Nullable [] defaultValue;
+    /** Why the broker must not store the default although it is valid, or null. */
+    @Nullable
+    String defaultProblem;
 
     Field(String name, List<String> aliases, AvroType type) {
       this.name = name;

@@ -1,16 +1,12 @@
 package io.ottla.broker.registry.format.avro;
 
 import io.ottla.broker.registry.format.SchemaText;
-import java.math.BigDecimal;
-import java.math.BigInteger;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.function.Supplier;
 
 /** Collects the warnings about a schema's decimals. They become response headers, so only the first few are kept. */
 final class DecimalWarnings {
   private static final int MAX_WARNINGS = 4;
-  private static final int MAX_SHOWN_BYTES = 64;
   private static final int MAX_NAME_LENGTH = 80;
 
   private final List<String> texts = new ArrayList<>();
@@ -22,22 +18,10 @@ final class DecimalWarnings {
   }
 
   void ignoredDecimal(String place) {
-    add(() -> "The decimal of " + place + " is treated as plain bytes, which are base64 in JSON. A decimal needs the "
-        + "'logicalType' decimal inside its type, an integer 'precision' that the type can hold, and an integer "
-        + "'scale' from 0 to the precision.");
-  }
-
-  void numberAsDefault(String place, String text, byte[] unscaled, int scale) {
-    add(() -> "The default '" + SchemaText.shorten(text, MAX_SHOWN_BYTES) + "' of " + place + " means "
-        + (unscaled.length > MAX_SHOWN_BYTES ? "a number of " + unscaled.length + " bytes"
-            : new BigDecimal(new BigInteger(unscaled), scale).toString())
-        + ", because Avro reads each character of a decimal's default as one byte of the unscaled number. For zero, "
-        + "use the character U+0000.");
-  }
-
-  private void add(Supplier<String> text) {
     if (texts.size() < MAX_WARNINGS) {
-      texts.add(text.get());
+      texts.add("The decimal of " + place + " is treated as plain bytes, which are base64 in JSON. A decimal needs the "
+          + "'logicalType' decimal inside its type, an integer 'precision' that the type can hold, and an integer "
+          + "'scale' from 0 to the precision.");
     } else {
       omitted++;
     }

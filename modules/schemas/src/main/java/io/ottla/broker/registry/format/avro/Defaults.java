@@ -9,11 +9,12 @@ import io.ottla.broker.registry.format.SchemaText;
 import io.ottla.common.memory.HeldMemory;
 import java.io.IOException;
 import java.io.UncheckedIOException;
+import java.math.BigDecimal;
+import java.math.BigInteger;
 import java.util.Arrays;
 import java.util.Iterator;
 import java.util.LinkedHashMap;
 import java.util.Map;
-import java.util.Set;
 import org.apache.avro.Schema;
 import org.apache.avro.io.Encoder;
 import org.apache.avro.io.EncoderFactory;
@@ -28,13 +29,23 @@ final class Defaults {
   private static final int MAX_STEPS = 1_000_000;
   private static final int MAX_BYTES = 2 * SchemaText.MAX_BYTES;
   private static final int ARRAY_HEADER_BYTES = 24;
+  private static final int MAX_SHOWN_BYTES = 64;
 
   private record Declaration(AvroType owner, AvroType.Field field, JsonNode value, boolean mustBeValid) {}
 
   /** The default of a decimal that is written as a number instead of as bytes. */
-  private record SpelledDecimal(AvroType type, int scale, String text) {
-    byte[] unscaled() {
-      return Arrays.copyOf(text.getBytes(ISO_8859_1), type.kind == Schema.Type.FIXED ? type.fixedSize : text.length());
+  private record SpelledDecimal(AvroType type, String text) {
+    String problem() {
+      return "the field is missing, and its default '" + SchemaText.shorten(text, MAX_SHOWN_BYTES) + "' means "
+          + meaning() + ", because Avro reads each character as one byte; send the field, or register a version with "
+          + "a default in bytes, such as \"\\u0000\" for zero";
+    }
+
+    private String meaning() {
+      int size = type.kind == Schema.Type.FIXED ? type.fixedSize : text.length();
+      return type.decimal == null || size == 0 || size > MAX_SHOWN_BYTES ? "another value"
+          : new BigDecimal(new BigInteger(Arrays.copyOf(text.getBytes(ISO_8859_1), size)), type.decimal.scale())
+              .toString();
     }
   }
 
@@ -50,20 +61,17 @@ final class Defaults {
     declarations.put(field, new Declaration(owner, field, value, mustBeValid));
   }
 
-  /**
-   * Stores each valid default in its field, and returns their heap size. The type graph must be complete.
-   *
-   * @param referenced the names of the records that get no warnings
-   */
-  long encodeAll(DecimalWarnings warnings, Set<String> referenced) {
+  /** Stores each valid default in its field, and returns their heap size. The type graph must be complete. */
+  long encodeAll() {
+    long problemBytes = 0;
     for (Declaration declaration : declarations.values()) {
       AvroType.Field field = declaration.field();
       if (encode(field.type, declaration.value())) {
         field.defaultValue = out.toByteArray();
         totalBytes += out.size();
-        if (spelled != null && !referenced.contains(declaration.owner().name)) {
-          warnings.numberAsDefault(DecimalWarnings.describe(declaration.owner(), field.name), spelled.text(),
-              spelled.unscaled(), spelled.scale());
+        if (spelled != null) {
+          field.defaultProblem = spelled.problem();
+          problemBytes += 2L * (ARRAY_HEADER_BYTES + field.defaultProblem.length());
         }
       } else if (declaration.mustBeValid()) {
         throw new InvalidSchemaException("The Avro schema is invalid: the default "
@@ -71,7 +79,7 @@ final class Defaults {
             + "." + field.name + " is not a value of " + field.type.describe() + ".");
       }
     }
-    return totalBytes + (long) ARRAY_HEADER_BYTES * declarations.size();
+    return totalBytes + problemBytes + (long) ARRAY_HEADER_BYTES * declarations.size();
   }
 
   private boolean encode(AvroType type, JsonNode value) {
@@ -90,8 +98,8 @@ final class Defaults {
     if (depth > SchemaText.MAX_DEPTH || !hasFormOf(type, value)) {
       return false;
     }
-    if (spelled == null && type.decimal != null && Decimal.looksLikeNumber(value.textValue())) {
-      spelled = new SpelledDecimal(type, type.decimal.scale(), value.textValue());
+    if (spelled == null && (type.decimal != null || type.ignoredDecimal) && Decimal.looksLikeNumber(value.textValue())) {
+      spelled = new SpelledDecimal(type, value.textValue());
     }
     switch (type.kind) {
       case NULL -> encoder.writeNull();

@@ -159,6 +159,9 @@ final class JsonToAvro {
     if (value == null) {
       throw new InvalidPayloadException("", "the field is missing, and has no valid default");
     }
+    if (field.defaultProblem != null && !dryRun) { // this rejection must not make a union select another branch
+      throw new InvalidPayloadException("", field.defaultProblem);
+    }
     budget.spend(value.length / 16);
     // The default may exceed the depth limit here, or the precision of a decimal.
     defaults = defaults != null ? defaults : new PayloadReader(budget);

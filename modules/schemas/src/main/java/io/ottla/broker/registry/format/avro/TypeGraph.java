@@ -36,7 +36,7 @@ final class TypeGraph {
     if (hasIgnoredDecimal(root)) {
       warnings.ignoredDecimal("the schema");
     }
-    bytes += defaults.encodeAll(warnings, referenced);
+    bytes += defaults.encodeAll();
     warnings.toList().forEach(this::count);
   }
 

@@ -19,8 +19,8 @@ class DecimalWarningsTest {
     return schema.codec(List.of()).warnings();
   }
 
-  private static List<String> warningsOfDefault(String type, String value) {
-    return warnings(Avro.parse(Avro.record("R", Avro.field("amount", type, value))));
+  private static ParsedSchema withDefault(String type, String value) {
+    return Avro.parse(Avro.record("R", Avro.field("amount", type, value)));
   }
 
   private static String roundTrip(ParsedSchema schema, String json) {
@@ -54,13 +54,34 @@ class DecimalWarningsTest {
   }
 
   @Test
-  void aDefaultThatSpellsANumberIsReportedWithItsValue() {
-    assertThat(warningsOfDefault(VALID, "'0.00'")).singleElement().asString().contains("R.amount means 8083333.60,");
-    assertThat(warningsOfDefault("{'type':'array','items':['null'," + VALID + "]}", "['0',null]")).singleElement()
-        .asString().contains("means 0.48,");
-    assertThat(warningsOfDefault(VALID, "'\\u0000'")).isEmpty();
-    assertThat(warningsOfDefault(VALID, "''")).isEmpty();
-    assertThat(warningsOfDefault("['string'," + VALID + "]", "'0.00'")).isEmpty();
+  void aDefaultThatSpellsANumberIsNeverStored() {
+    ParsedSchema schema = withDefault(VALID, "'0.00'");
+    for (JsonMapping mapping : JsonMapping.values()) {
+      assertThatThrownBy(() -> Avro.encode(schema, mapping, "{}")).hasMessageContaining("'0.00' means 8083333.60,");
+    }
+    assertThat(roundTrip(schema, "{'amount':'0.00'}")).isEqualTo("{'amount':'0.00'}");
+    assertThatThrownBy(() -> roundTrip(withDefault("{'type':'array','items':['null'," + VALID + "]}", "['0',null]"),
+        "{}")).hasMessageContaining("means 0.48,");
+    assertThatThrownBy(() -> roundTrip(withDefault(IGNORED, "'0.00'"), "{}")).hasMessageContaining("another value");
+  }
+
+  @Test
+  void otherDefaultsAreStored() {
+    assertThat(roundTrip(withDefault(VALID, "'\\u0000'"), "{}")).isEqualTo("{'amount':'0.00'}");
+    assertThat(roundTrip(withDefault(VALID, "''"), "{}")).isEqualTo("{'amount':'0.00'}");
+    assertThat(roundTrip(withDefault("['string'," + VALID + "]", "'0.00'"), "{}")).contains("'0.00'");
+    assertThat(roundTrip(withDefault("'bytes'", "'0'"), "{}")).isEqualTo("{'amount':'MA=='}");
+  }
+
+  @Test
+  void aSpelledDefaultIsRejectedInAReferencedOrDefaultRecordAndSelectsNoOtherBranch() {
+    String price = Avro.record("Price", Avro.field("net", VALID, "'0.00'"));
+    ParsedSchema referring = Avro.parse(Avro.record("R", Avro.field("price", "'Price'", "{}")), price);
+    ParsedSchema union = Avro.parse("[" + price + ",{'type':'map','values':'int'}]");
+
+    assertThatThrownBy(() -> roundTrip(referring, "{}")).hasMessageContaining("8083333.60");
+    assertThatThrownBy(() -> roundTrip(referring, "{'price':{}}")).hasMessageContaining("8083333.60");
+    assertThatThrownBy(() -> roundTrip(union, "{}")).hasMessageContaining("fits the branches");
   }
 
   @Test
@@ -68,7 +89,7 @@ class DecimalWarningsTest {
     String wide = Avro.record("Wide", IntStream.range(0, 50)
         .mapToObj(i -> Avro.field("f" + i, i % 2 == 0 ? IGNORED : VALID, "'0'")).toArray(String[]::new));
 
-    assertThat(warnings(Avro.parse(wide))).hasSize(5).last().asString().endsWith(": 46.");
+    assertThat(warnings(Avro.parse(wide))).hasSize(5).last().asString().endsWith(": 21.");
     assertThat(warnings(Avro.parse(Avro.record("R", Avro.field("wide", "'Wide'")), wide))).isEmpty();
   }
 }
