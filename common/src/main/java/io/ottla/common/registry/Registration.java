@@ -19,6 +19,7 @@ import io.ottla.common.wire.admin.RegisterSchemaResponse;
 import java.util.List;
 import java.util.SortedSet;
 import java.util.UUID;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /** Decides one registration or import: assigns the id and the version, and enforces the mode and the limits. */
@@ -60,7 +61,16 @@ final class Registration {
       throw ErrorCode.INVALID_REGISTRY_SCHEMA.exception("The schema has version " + request.version()
           + ", but the next version of subject " + subject.name() + " is " + version + ".");
     }
-    return add(known != null ? known.id() : sharedOrNextId(), version, null);
+    int id = known != null ? known.id() : sharedOrNextId();
+    RegistryChange<RegisterSchemaResponse> added = add(id, version, null);
+    return KeyVersionPin.before(image, subject, id).map(pin -> with(added, pin)).orElse(added);
+  }
+
+  private static RegistryChange<RegisterSchemaResponse> with(RegistryChange<RegisterSchemaResponse> change,
+      MetadataRecord record) {
+    List<MetadataRecord> records = Stream.concat(change.records().stream(), Stream.of(record)).toList();
+    SchemaSize.requireFitsInEntry(records);
+    return new RegistryChange<>(records, change.response());
   }
 
   private RegistryChange<RegisterSchemaResponse> importAs(int id) {

@@ -93,13 +93,18 @@ export const SETTING_DOCS = {
     values: "an integer from 0 to 2147483647 (bytes)",
     choices: [],
   },
+  "key.format": {
+    description: "How a key that is a JSON string is stored: `text` without quotes, `json` with them. From metadata level 6, a new topic gets `text` unless it is created with `json`. The value cannot be changed.",
+    values: "one of text, json",
+    choices: ["text", "json"],
+  },
   "key.schema.validation": {
     description: "With `id`, each key needs the schema id of a live version of its subject. With `full`, it must also decode completely. With either, the broker encodes and decodes JSON.",
     values: "one of none, id, full",
     choices: ["none", "id", "full"],
   },
   "key.schema.version": {
-    description: "The version of their subject with which the broker encodes keys. With a number, a new version does not change their bytes and partitions.",
+    description: "The version of their subject with which the broker encodes keys. With a number, a new version does not change their bytes and partitions. If it is not set when `TOPIC-key` gets a new version, the controller sets it to the previous one.",
     values: "latest or a version number",
     choices: [],
   },

@@ -7,6 +7,7 @@ import com.fasterxml.jackson.databind.node.TextNode;
 import io.ottla.broker.records.typed.TestSubjects;
 import io.ottla.broker.runtime.SingleBroker;
 import io.ottla.common.metadata.ConfigResource;
+import io.ottla.common.metadata.MetadataLevel;
 import io.ottla.common.metadata.MetadataRecord;
 import io.ottla.common.metadata.registry.SchemaType;
 import io.ottla.common.security.AclOperation;
@@ -264,6 +265,26 @@ class SchemaEvolutionApiTest {
     assertThat(post(422, V2, JSON, tombstone).body()).contains("key.schema.version");
     assertThat(broker.records().stream().map(one -> HexFormat.of().formatHex(Objects.requireNonNull(one.key()))))
         .containsExactly("000000000102", "000000000102", "000000000102", "000000000202");
+  }
+
+  @Test
+  void atLevel6ANewKeyVersionKeepsTheBytesOfKeysWithoutAWarning() throws Exception {
+    cluster.change(List.of(new MetadataRecord.FeatureLevel(MetadataLevel.FEATURE, MetadataLevel.RELEASE_0_5)));
+    set("key.schema.validation", "full");
+    avro("orders-key", contact(""));
+    String tombstone = "{'records':[{'key':{'id':1}}]}";
+    post(200, V2, JSON, tombstone);
+
+    assertThat(post(200, "/subjects/orders-key/versions", JSON, "{'schema':" + quoted(contact(FAX)) + "}").headers()
+        .allValues("Warning")).isEmpty();
+    // The leader has its own copy of the topic's settings.
+    cluster.image().configs(ConfigResource.topic("orders")).forEach(broker::set);
+
+    post(200, V2, JSON, tombstone);
+    assertThat(post(422, V2, JSON, "{'records':[{'key':{'id':1,'fax':'2'}}]}").body())
+        .contains("key.schema.version selects version 1");
+    assertThat(broker.records().stream().map(one -> HexFormat.of().formatHex(Objects.requireNonNull(one.key()))))
+        .containsExactly("000000000102", "000000000102");
   }
 
   private static List<String> warnings(String keyType) throws Exception {

@@ -65,6 +65,11 @@ public final class Subject {
     return Optional.ofNullable(latest);
   }
 
+  /** Returns the highest live version, or the highest one if all are soft-deleted. */
+  public Optional<SubjectVersion> latestOrDeleted() {
+    return latest().or(() -> versions.descendingMap().values().stream().findFirst());
+  }
+
   /** Returns a live or soft-deleted version. */
   public Optional<SubjectVersion> version(int number) {
     return Optional.ofNullable(versions.get(number));

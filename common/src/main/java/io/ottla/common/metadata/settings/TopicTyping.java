@@ -106,7 +106,8 @@ public record TopicTyping(Rule key, Rule value, @Nullable Integer keyVersion) {
   static List<ConfigKey> definitions() {
     ConfigKey version = ConfigKey.pattern(KEY_VERSION, KEY_VERSION, "latest", "latest|" + VERSION_NUMBER,
         "latest or a version number", "The version of their subject with which the broker encodes keys. With a number, "
-            + "a new version does not change their bytes and partitions.");
+            + "a new version does not change their bytes and partitions. If it is not set when `TOPIC-key` gets a new "
+            + "version, the controller sets it to the previous one.");
     return Stream.concat(Arrays.stream(RecordPart.values()).flatMap(TopicTyping::definitions),
         Stream.of(version, confluentStrategy(RecordPart.KEY), confluentStrategy(RecordPart.VALUE))).toList();
   }

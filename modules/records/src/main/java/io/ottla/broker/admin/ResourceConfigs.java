@@ -12,6 +12,7 @@ import io.ottla.common.metadata.settings.ClusterConfigs;
 import io.ottla.common.metadata.settings.ConfigKey;
 import io.ottla.common.metadata.settings.GroupConfigs;
 import io.ottla.common.metadata.settings.TopicConfigs;
+import io.ottla.common.metadata.settings.TopicTyping;
 import io.ottla.common.security.AclOperation;
 import io.ottla.common.wire.admin.AlterClusterConfigsRequest;
 import io.ottla.common.wire.admin.AlterResourceConfigsRequest;
@@ -89,7 +90,10 @@ public final class ResourceConfigs {
     return caughtUp;
   }
 
-  /** Applies the changes atomically, and leaves the resource's other settings unchanged. */
+  /**
+   * Applies the changes atomically, and leaves the resource's other settings unchanged. Ignores a reset of a topic's
+   * key version: the controller stores that setting, and tools reset every setting that they have not set themselves.
+   */
   public void alter(ConfigResource resource, List<Change> changes, boolean validateOnly) {
     Set<String> dynamic = dynamicNames(resource);
     Map<String, String> stored = cluster.image().configs(resource);
@@ -97,7 +101,7 @@ public final class ResourceConfigs {
     List<Change> effective = changes.stream()
         .filter(change -> dynamic.contains(change.name()) || isChangeableByName(resource, change.name())
             || !Objects.equals(change.value(), stored.get(change.name())))
-        .toList();
+        .filter(change -> change.value() != null || !change.name().equals(TopicTyping.KEY_VERSION)).toList();
     switch (resource.type()) {
       case TOPIC -> cluster.administer(new AlterTopicConfigsRequest(resource.name(), effective, validateOnly, true));
       case CLUSTER -> cluster.administer(new AlterClusterConfigsRequest(effective, validateOnly));

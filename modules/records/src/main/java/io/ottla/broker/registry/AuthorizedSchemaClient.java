@@ -52,8 +52,7 @@ final class AuthorizedSchemaClient implements SchemaClient {
 
   @Override
   public void warnOfKeyChange(RegistryImage before, String subject, int version, int schemaId) {
-    SubjectVersion previous = before.latest(subject)
-        .or(() -> before.scope(subject).versions().descendingMap().values().stream().findFirst()).orElse(null);
+    SubjectVersion previous = before.scope(subject).latestOrDeleted().orElse(null);
     if (previous == null || previous.version() >= version || previous.id() == schemaId
         || keyWarnings == MAX_WARNINGS) {
       return;

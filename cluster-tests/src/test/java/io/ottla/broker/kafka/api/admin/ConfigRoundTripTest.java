@@ -3,6 +3,7 @@ package io.ottla.broker.kafka.api.admin;
 import static io.ottla.broker.kafka.api.admin.Requests.BROKER;
 import static io.ottla.broker.kafka.api.admin.Requests.GROUP;
 import static io.ottla.broker.kafka.api.admin.Requests.TOPIC;
+import static org.apache.kafka.clients.admin.AlterConfigOp.OpType.DELETE;
 import static org.apache.kafka.clients.admin.AlterConfigOp.OpType.SET;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
@@ -15,6 +16,7 @@ import io.ottla.common.metadata.TopicImage;
 import io.ottla.common.metadata.settings.BrokerConfigs;
 import io.ottla.common.metadata.settings.ClusterConfigs;
 import io.ottla.common.metadata.settings.TopicConfigs;
+import io.ottla.common.metadata.settings.TopicTyping;
 import io.ottla.common.security.Acl;
 import io.ottla.common.security.AclOperation;
 import io.ottla.common.security.ResourceType;
@@ -98,6 +100,26 @@ class ConfigRoundTripTest {
     assertThat(values(TOPIC, "t")).containsEntry(TopicConfigs.KEY_FORMAT, "text");
     assertThat(describe(TOPIC, "t")).extracting(setting -> setting.configSource())
         .doesNotContain(ConfigSource.TOPIC_CONFIG.id());
+  }
+
+  @Test
+  void theKeyVersionSurvivesResetsAndToolsCopyItOnlyWithTypedKeys() {
+    String version = TopicTyping.KEY_VERSION;
+    create("t", Map.of(version, "1"));
+    assertThat(cluster.errors(Requests.replaceConfigs(TOPIC, "t", Map.of()))).isEmpty();
+    assertThat(cluster.errors(Requests.alterConfig(TOPIC, "t", DELETE, version, ""))).isEmpty();
+    assertThat(values(TOPIC, "t")).containsEntry(version, "1");
+    assertThat(ownSettings("t")).isEmpty();
+
+    assertThat(cluster.errors(Requests.replaceConfigs(TOPIC, "t", Map.of(version, "2", "key.schema.validation", "id"))))
+        .isEmpty();
+    assertThat(values(TOPIC, "t")).containsEntry(version, "2");
+    assertThat(ownSettings("t")).contains(version);
+  }
+
+  private List<String> ownSettings(String topic) {
+    return describe(TOPIC, topic).stream().filter(setting -> setting.configSource() == ConfigSource.TOPIC_CONFIG.id())
+        .map(DescribeConfigsResourceResult::name).toList();
   }
 
   @Test

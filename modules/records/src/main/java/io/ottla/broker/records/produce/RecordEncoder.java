@@ -17,6 +17,7 @@ import io.ottla.common.error.Outcome;
 import io.ottla.common.memory.HeldMemory;
 import io.ottla.common.metadata.TopicImage;
 import io.ottla.common.metadata.settings.RecordPart;
+import io.ottla.common.metadata.settings.TopicTyping;
 import java.nio.ByteBuffer;
 import java.util.HashMap;
 import java.util.Map;
@@ -294,6 +295,11 @@ public final class RecordEncoder {
           return;
         }
         InvalidPayloadException shown = schema.isDraft() ? e : validation.forClient(schema.id(), e);
+        if (schema.version() != null && encoding.isLatest()
+            && !SchemaSelector.followsLatest(topics.apply(index), part, encoding)) {
+          shown = new InvalidPayloadException(shown.jsonPointer(), shown.getMessage() + "; the topic's "
+              + TopicTyping.KEY_VERSION + " selects version " + schema.version());
+        }
         if (encoding.input() != Encoding.Input.PROXY_JSON) {
           throw shown;
         }

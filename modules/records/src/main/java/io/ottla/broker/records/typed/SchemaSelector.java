@@ -216,6 +216,11 @@ public final class SchemaSelector {
     }
     SubjectSchema found = byVersion(topic, part, encoding, choice);
     if (followsLatest(topic, part, encoding)) {
+      // The entry that has added this version may have pinned the topic's keys since the request read the topic.
+      TopicImage current = schemas.metadata().topic(topic.id()).orElse(topic);
+      if (!followsLatest(current, part, encoding)) {
+        return resolve(current, part, encoding);
+      }
       latestIds.computeIfAbsent(found.subject(), _ -> new HashSet<>()).add(found.schema().id());
     }
     try {

@@ -7,6 +7,9 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.ottla.broker.records.RecordGateway;
 import io.ottla.broker.records.typed.Encoding;
 import io.ottla.broker.records.typed.RecordEncodings;
+import io.ottla.broker.records.typed.SchemaSelector;
+import io.ottla.broker.registry.RegisteredSchemas;
+import io.ottla.broker.catalog.FixedView;
 import io.ottla.broker.records.typed.SelectedSchema;
 import io.ottla.broker.records.typed.TestSubjects;
 import io.ottla.broker.registry.SchemaClient;
@@ -16,6 +19,9 @@ import io.ottla.common.error.OttlaException;
 import io.ottla.common.memory.HeldMemory;
 import io.ottla.common.metadata.KeyFence;
 import io.ottla.common.metadata.MetadataImage;
+import io.ottla.common.metadata.MetadataLevel;
+import io.ottla.common.metadata.MetadataRecord;
+import io.ottla.common.metadata.TopicImage;
 import io.ottla.common.metadata.registry.SchemaType;
 import io.ottla.common.metadata.settings.RecordPart;
 import io.ottla.common.metadata.settings.SubjectNameStrategy;
@@ -152,6 +158,21 @@ class TypedRetryTest {
     assertThat(produce(broker.gateway(before), "k", 12)).hasOnlyElementsOfType(RecordResult.Failed.class);
     assertThat(schemaId(produce("k", 12), RecordPart.KEY)).isEqualTo(1);
     assertThat(broker.records()).hasSize(12);
+  }
+
+  @Test
+  void aNewVersionThatIsRegisteredDuringARequestDoesNotMoveItsKeys() {
+    broker.change(List.of(new MetadataRecord.FeatureLevel(MetadataLevel.FEATURE, MetadataLevel.RELEASE_0_5)));
+    addVersion(KEYS);
+    broker.set(VALIDATION, "id");
+    TopicImage unpinned = broker.topic();
+    addVersion(KEYS);
+
+    SchemaSelector selector = new SchemaSelector(RegisteredSchemas.of(new FixedView(1, 1, broker.image())),
+        new RecordEncodings(_ -> JSON, _ -> JSON, null, _ -> {}, SchemaClient.INTERNAL));
+
+    assertThat(selector.select(unpinned, RecordPart.KEY, JSON).id()).isOne();
+    assertThat(schemaId(produce("k", 12), RecordPart.KEY)).isOne();
   }
 
   @Test

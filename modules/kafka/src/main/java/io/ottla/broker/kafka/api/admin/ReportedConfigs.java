@@ -16,6 +16,7 @@ import io.ottla.common.metadata.settings.ConfigKey;
 import io.ottla.common.metadata.settings.GroupConfigs;
 import io.ottla.common.metadata.settings.ShareGroupConfigs;
 import io.ottla.common.metadata.settings.TopicConfigs;
+import io.ottla.common.metadata.settings.TopicTyping;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -71,7 +72,10 @@ public final class ReportedConfigs {
   /** Returns the settings of a resource, sorted by name, given those that the metadata has for it. */
   List<Reported> of(MetadataImage image, ConfigResource resource, List<ConfigEntry> stored) {
     return switch (resource.type()) {
-      case TOPIC -> stored.stream().map(this::ofTopic).toList();
+      case TOPIC -> {
+        TopicTyping typing = TopicTyping.of(image.configs(resource));
+        yield stored.stream().map(entry -> ofTopic(entry, typing)).toList();
+      }
       case CLUSTER -> stored.stream().map(entry -> clusterWide(entry.name(), entry.synonyms())).toList();
       case BROKER -> ofBroker(image, resource, stored);
       case GROUP -> GroupConfigs.all().stream()
@@ -81,13 +85,15 @@ public final class ReportedConfigs {
 
   /**
    * Reports the key format as a read-only default. Tools copy or reset a topic's own settings, but a Kafka cluster
-   * rejects this one, and a reset leaves it in place.
+   * rejects this one, and a reset leaves it in place. Unless keys are typed, a key version is a default too, because
+   * the controller also stores it for topics that have only Kafka's settings.
    */
-  private Reported ofTopic(ConfigEntry entry) {
+  private Reported ofTopic(ConfigEntry entry, TopicTyping typing) {
     String name = entry.name();
     boolean fixed = name.equals(TopicConfigs.KEY_FORMAT);
+    boolean asDefault = fixed || (name.equals(TopicTyping.KEY_VERSION) && typing.keyVersion() != null && !typing.key().isTyped());
     return report(name,
-        fixed ? List.of(new Synonym(name, entry.value(), DEFAULT_CONFIG)) : withOwnDefault(entry.synonyms()), fixed,
+        asDefault ? List.of(new Synonym(name, entry.value(), DEFAULT_CONFIG)) : withOwnDefault(entry.synonyms()), fixed,
         TopicConfigs.key(name));
   }
 
