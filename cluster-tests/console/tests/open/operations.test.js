@@ -88,17 +88,16 @@ test('records are deleted, a partition is reassigned, and its preferred leader i
   await eventually(async () => assert.equal((await partitions())[0].leader, replicas[0]));
 });
 
-test("a topic's schema is set with the broker's warning, and removed", async (t) => {
+test("a topic's schema is rejected with a misspelled keyword, set, and removed", async (t) => {
   const topic = await createTopic(t, 'schema');
   const page = await openConsole(t, `topics/${topic}`);
   await button(page, 'Set schema').click();
   await page.locator('[name=schema]').fill('{"type":"object","requried":["id"]}');
   await checkAppearance(page, 'set-schema');
+  await button(page.getByRole('dialog'), 'Set schema').click();
+  await page.getByRole('dialog').getByText("Did you mean 'required'?").first().waitFor();
+  await page.locator('[name=schema]').fill('{"type":"object","required":["id"]}');
   await submit(page, 'Set schema');
-  await page
-    .getByText(/Warning:.*requried/)
-    .first()
-    .waitFor();
   assert.equal((await api('GET', `/topics/${topic}/schema`)).type, 'object');
   await button(page, 'Remove').click();
   await submit(page, 'Remove schema');

@@ -127,7 +127,8 @@ class RestoreTopicsTest {
   void aSchemaIsRestoredAfterTheRecords() throws IOException {
     Path file = backup.resolve("cluster.json");
     Files.writeString(file, Files.readString(file).replace("\"name\":\"t\",", "\"name\":\"t\",\"schema\":\"false\","));
-    SERVER.stubFor(put("/topics/t/schema").withRequestBody(containing("false")).willReturn(okJson("{}")));
+    SERVER.stubFor(put("/topics/t/schema").willReturn(jsonResponse("{\"error_code\":42213}", 422)));
+    SERVER.stubFor(put("/topics/t/schema?force=true").withRequestBody(containing("false")).willReturn(okJson("{}")));
     assertThat(restore().exitCode()).isZero();
     List<String> requests = SERVER.getAllServeEvents().reversed().stream()
         .map(event -> event.getRequest().getMethod() + " " + event.getRequest().getUrl().replaceAll("[?].*", ""))

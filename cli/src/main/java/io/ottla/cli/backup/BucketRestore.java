@@ -204,7 +204,7 @@ final class BucketRestore implements QueueTopics {
     BucketTopic topic = existingNames.contains(inspected.name()) ? inspected : bucket.create(entry);
     settings.configure(entry);
     if (entry.has(Backup.SCHEMA)) {
-      new Schemas(client).set(topic.name(), entry.path(Backup.SCHEMA).asText());
+      new Schemas(client).restore(topic.name(), entry.path(Backup.SCHEMA).asText());
     }
     return topic;
   }

@@ -143,7 +143,7 @@ final class MirrorRestore implements QueueTopics {
     try {
       var existing = schemas.get(name);
       if (existing.isEmpty()) {
-        schemas.set(name, wanted);
+        schemas.restore(name, wanted);
         console.print("restored the schema of topic " + name);
       } else if (!existing.get().document().equals(wanted)) {
         console.printErr("topic " + name + " already has another schema, which is left unchanged");

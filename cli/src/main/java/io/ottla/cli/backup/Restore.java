@@ -160,7 +160,7 @@ public final class Restore {
 
   private static void restoreSchema(Schemas schemas, JsonNode topic) {
     try {
-      schemas.set(name(topic), topic.path(Backup.SCHEMA).asText());
+      schemas.restore(name(topic), topic.path(Backup.SCHEMA).asText());
     } catch (CommandFailure failure) {
       throw new CommandFailure(failure.exitCode(),
           "the records of topic " + name(topic) + " were restored, but its schema was not: " + failure.text(),

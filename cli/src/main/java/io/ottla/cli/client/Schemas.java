@@ -6,6 +6,7 @@ import java.util.Optional;
 /** A client for the JSON Schemas of topics. Documents stay text, so that their numbers keep every digit. */
 public final class Schemas {
   private static final int UNKNOWN_TOPIC_CODE = 40401;
+  private static final int INVALID_SCHEMA_CODE = 42213;
 
   private final ClusterClient client;
 
@@ -26,9 +27,18 @@ public final class Schemas {
   }
 
   /** Sets a topic's schema and returns its version. */
-  public int set(String topic, String document) {
-    return ClusterClient.checked(client.write("PUT", path(topic), new RawValue(document))).json().path("version")
-        .asInt();
+  public int set(String topic, String document, boolean force) {
+    return ClusterClient.checked(put(topic, document, force)).json().path("version").asInt();
+  }
+
+  /** Sets a schema that a cluster has stored, even if it has mistakes. Brokers of 0.4.0 do not know {@code force}. */
+  public void restore(String topic, String document) {
+    Reply reply = put(topic, document, false);
+    ClusterClient.checked(reply.errorCode() == INVALID_SCHEMA_CODE ? put(topic, document, true) : reply);
+  }
+
+  private Reply put(String topic, String document, boolean force) {
+    return client.write("PUT", path(topic) + (force ? "?force=true" : ""), new RawValue(document));
   }
 
   public void delete(String topic) {

@@ -25,6 +25,8 @@ final class TopicsSchemaCommand extends ClientCommand {
   private String topic = "";
   @Option(names = "--set", paramLabel = "FILE", description = "Set the schema from a file, or - for standard input.")
   private @Nullable Path file;
+  @Option(names = "--force", description = "With --set, accept a schema that has misspelled keywords or no effect.")
+  private boolean force;
   @Option(names = "--delete", description = "Delete the schema, so that the topic accepts any value.")
   private boolean delete;
   @Option(names = "--json", description = "Print the result as JSON, with the topic and the schema's version.")
@@ -38,7 +40,7 @@ final class TopicsSchemaCommand extends ClientCommand {
     ObjectNode result = Json.object().put("topic", topic);
     if (file != null) {
       String document = TextFile.read(console(), file, MAX_FILE_BYTES, "a schema may have 64 KiB");
-      int version = new Schemas(client()).set(topic, document);
+      int version = new Schemas(client()).set(topic, document, force);
       print(result.put("version", version), "the schema of " + topic + " is at version " + version);
     } else if (delete) {
       new Schemas(client()).delete(topic);

@@ -76,11 +76,16 @@ class SchemaApiTest {
   }
 
   @Test
-  void thePartsOfASchemaThatHaveNoEffectAreNamedInWarnings() throws Exception {
-    assertThat(put("{\"amount\":5}").headers().allValues("Warning")).singleElement().asString()
+  void aNewSchemaWithPartsThatHaveNoEffectIsRejectedUnlessForced() throws Exception {
+    String misspelled = "{\"type\":\"object\",\"requried\":[\"id\"]}";
+    assertThat(summary(put("{\"amount\":5}"))).startsWith("422 {\"error_code\":42213")
         .contains("accepts every JSON value");
-    String nullable = "{\"type\":\"string\",\"nullable\":true}";
-    assertThat(put(nullable).headers().allValues("Warning")).isEmpty();
+    assertThat(summary(put(misspelled))).startsWith("422").contains("Did you mean 'required'?", "force=true");
+    assertThat(cluster.changes).isEmpty();
+
+    assertThat(ApiServer.send("PUT", PATH + "?force=true", "application/json", misspelled).statusCode()).isEqualTo(201);
+    assertThat(put(misspelled).statusCode()).as("unchanged").isEqualTo(200);
+    assertThat(put("{\"type\":\"string\",\"nullable\":true}").statusCode()).isEqualTo(200);
   }
 
   @ParameterizedTest

@@ -14,11 +14,8 @@ import java.util.List;
 public final class SchemaAdmin {
   private final AuthorizedAdmin cluster;
 
-  /**
-   * @param created whether the topic had no schema before
-   * @param warnings sentences about the parts of the document that have no effect
-   */
-  public record Stored(int version, boolean created, List<String> warnings) {}
+  /** @param created whether the topic had no schema before */
+  public record Stored(int version, boolean created) {}
 
   public SchemaAdmin(AuthorizedAdmin cluster) {
     this.cluster = cluster;
@@ -38,13 +35,21 @@ public final class SchemaAdmin {
     return topic(AclOperation.ALTER_CONFIGS, topic);
   }
 
-  /** Sets a schema. A document that equals the current one as a JSON value changes nothing. */
-  public Stored set(String topic, String document) {
+  /**
+   * Sets a schema. A document that equals the current one as a JSON value changes nothing.
+   *
+   * @param force whether to accept a new document with mistakes that leave it valid but ineffective
+   */
+  public Stored set(String topic, String document, boolean force) {
     String current = requireAlterable(topic).schema().document();
-    List<String> warnings = CompiledSchema.of(document).warnings();
+    List<String> mistakes = CompiledSchema.of(document).mistakes();
     boolean same = current != null && CompiledSchema.areEqual(current, document);
+    if (!mistakes.isEmpty() && !same && !force) {
+      throw ErrorCode.INVALID_SCHEMA.exception(String.join(" ", mistakes)
+          + " Correct the schema, or set it unchanged with force=true (--force on the command line).");
+    }
     AlterTopicSchemaResponse set = cluster.administer(new AlterTopicSchemaRequest(topic, same ? current : document));
-    return new Stored(set.version(), set.created(), warnings);
+    return new Stored(set.version(), set.created());
   }
 
   public void delete(String topic) {

@@ -47,7 +47,7 @@ final class Compilation {
   private final ReferenceGraph references = new ReferenceGraph();
   private final Subschemas subschemas = new Subschemas();
   private final List<UnionKeyword> unions = new ArrayList<>();
-  private final SchemaWarnings warnings = new SchemaWarnings();
+  private final SchemaLinter linter = new SchemaLinter();
   private long sizeInBytes;
   private boolean finished;
 
@@ -71,7 +71,7 @@ final class Compilation {
     Schema schema = registry.getSchema(BASE, document);
     finish();
     CompiledSchema compiled = new CompiledSchema(schema, sizeInBytes + documentBytes, subschemas.hasNullable(),
-        warnings.list(document, subschemas));
+        linter.list(document, subschemas));
     subschemas.clear();
     return compiled;
   }
@@ -112,7 +112,7 @@ final class Compilation {
     return Dialect.builder(id).specificationVersion(standard.getSpecificationVersion())
         .idKeyword(standard.getIdKeyword()).unknownKeywordFactory((name, _) -> {
           if (!standard.getKeywords().containsKey(name)) {
-            warnings.unknownKeyword(name);
+            linter.unknownKeyword(name);
           }
           return null;
         })

@@ -35,13 +35,13 @@ public final class CompiledSchema {
   private final Schema schema;
   private final long sizeInBytes;
   private final boolean hasNullable;
-  private final List<String> warnings;
+  private final List<String> mistakes;
 
-  CompiledSchema(Schema schema, long sizeInBytes, boolean hasNullable, List<String> warnings) {
+  CompiledSchema(Schema schema, long sizeInBytes, boolean hasNullable, List<String> mistakes) {
     this.schema = schema;
     this.sizeInBytes = sizeInBytes;
     this.hasNullable = hasNullable;
-    this.warnings = warnings;
+    this.mistakes = mistakes;
   }
 
   /** @throws OttlaException MALFORMED_BODY if the document is not JSON; INVALID_SCHEMA if it cannot be enforced */
@@ -127,8 +127,8 @@ public final class CompiledSchema {
   }
 
   /** Returns the parts of the document that have no effect, as sentences. */
-  public List<String> warnings() {
-    return warnings;
+  public List<String> mistakes() {
+    return mistakes;
   }
 
   /** Returns the first violations of a record's value, or an empty list if the value matches. */

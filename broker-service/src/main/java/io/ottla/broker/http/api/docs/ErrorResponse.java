@@ -141,8 +141,8 @@ public enum ErrorResponse {
   MIRROR_SOURCE("A value is missing or invalid (422). Or the source is unknown, unreachable or another cluster than "
       + "before, or rejects the mirror's credentials (42214).", ErrorCode.INVALID_MIRROR_SOURCE,
       "This broker has no file old.properties in mirror.sources.dir."),
-  UNUSABLE_SCHEMA("The schema does not match its meta-schema, refers to another document, has a reference cycle, or "
-      + "exceeds a limit (42213).", ErrorCode.INVALID_SCHEMA,
+  UNUSABLE_SCHEMA("The schema does not match its meta-schema, refers to another document, has a reference cycle, "
+      + "exceeds a limit, or has parts without effect (42213).", ErrorCode.INVALID_SCHEMA,
       "The schema is not usable: it does not match its meta-schema at /minimum: string found, number expected."),
   UNDECODABLE(undecodable("`Next-Offset` and `Link` skip it."), ErrorCode.UNDECODABLE_RECORD,
       undecodableMessage("read from offset 8"), ResponseHeader.NEXT_OFFSET, HIGH_WATERMARK, LAST_STABLE_OFFSET,

@@ -6,7 +6,6 @@ import io.ottla.broker.http.api.Accept;
 import io.ottla.broker.http.api.BodyReader;
 import io.ottla.broker.http.api.ErrorResponseWriter;
 import io.ottla.broker.http.api.MediaTypes;
-import io.ottla.broker.http.api.Warnings;
 import io.ottla.broker.http.api.docs.ApiDoc;
 import io.ottla.broker.http.api.docs.ErrorResponse;
 import io.ottla.broker.http.api.docs.ResponseHeader;
@@ -14,6 +13,7 @@ import io.ottla.broker.registry.SchemaAdmin;
 import io.ottla.common.error.ErrorCode;
 import io.ottla.common.metadata.TopicSchema;
 import io.swagger.v3.oas.annotations.Operation;
+import io.swagger.v3.oas.annotations.Parameter;
 import io.swagger.v3.oas.annotations.media.Content;
 import io.swagger.v3.oas.annotations.media.Schema;
 import io.swagger.v3.oas.annotations.parameters.RequestBody;
@@ -29,6 +29,7 @@ import org.springframework.web.bind.annotation.GetMapping;
 import org.springframework.web.bind.annotation.PathVariable;
 import org.springframework.web.bind.annotation.PutMapping;
 import org.springframework.web.bind.annotation.RequestMapping;
+import org.springframework.web.bind.annotation.RequestParam;
 import org.springframework.web.bind.annotation.RestController;
 
 /** Serves the JSON Schema of a topic. */
@@ -36,6 +37,8 @@ import org.springframework.web.bind.annotation.RestController;
 @RequestMapping("/topics/{topic}/schema")
 public final class SchemaController {
   private static final String SCHEMA_TYPE = "application/schema+json";
+  private static final String FORCE =
+      "Also accepts a schema that has a misspelled keyword or one of another draft, or that asserts nothing.";
 
   private final BodyReader bodies = new BodyReader(TopicSchema.MAX_BYTES);
 
@@ -72,7 +75,8 @@ public final class SchemaController {
   @ApiDoc(example = "{'type':'object','required':['amount']}",
       errors = ErrorResponse.UNUSABLE_SCHEMA)
   @PutMapping(produces = MediaTypes.JSON)
-  ResponseEntity<SchemaVersion> set(SchemaAdmin schemas, @PathVariable String topic, HttpServletRequest request)
+  ResponseEntity<SchemaVersion> set(SchemaAdmin schemas, @PathVariable String topic,
+      @Parameter(description = FORCE) @RequestParam(defaultValue = "false") boolean force, HttpServletRequest request)
       throws IOException {
     admit(request);
     String type = MediaTypes.essence(request.getContentType());
@@ -81,9 +85,8 @@ public final class SchemaController {
           .exception("Content-Type must be " + MediaTypes.JSON + " or " + SCHEMA_TYPE + ".");
     }
     schemas.requireAlterable(topic);
-    SchemaAdmin.Stored set = schemas.set(topic, new String(bodies.read(request), UTF_8).strip());
+    SchemaAdmin.Stored set = schemas.set(topic, new String(bodies.read(request), UTF_8).strip(), force);
     return ResponseEntity.status(set.created() ? HttpStatus.CREATED : HttpStatus.OK)
-        .headers(Warnings.headers(set.warnings()))
         .body(new SchemaVersion(topic, set.version()));
   }
 

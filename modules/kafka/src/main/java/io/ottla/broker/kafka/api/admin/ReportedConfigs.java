@@ -91,7 +91,8 @@ public final class ReportedConfigs {
   private Reported ofTopic(ConfigEntry entry, TopicTyping typing) {
     String name = entry.name();
     boolean fixed = name.equals(TopicConfigs.KEY_FORMAT);
-    boolean asDefault = fixed || (name.equals(TopicTyping.KEY_VERSION) && typing.keyVersion() != null && !typing.key().isTyped());
+    boolean asDefault =
+        fixed || (name.equals(TopicTyping.KEY_VERSION) && typing.keyVersion() != null && !typing.key().isTyped());
     return report(name,
         asDefault ? List.of(new Synonym(name, entry.value(), DEFAULT_CONFIG)) : withOwnDefault(entry.synonyms()), fixed,
         TopicConfigs.key(name));

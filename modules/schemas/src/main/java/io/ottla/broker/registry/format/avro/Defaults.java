@@ -98,7 +98,8 @@ final class Defaults {
     if (depth > SchemaText.MAX_DEPTH || !hasFormOf(type, value)) {
       return false;
     }
-    if (spelled == null && (type.decimal != null || type.ignoredDecimal) && Decimal.looksLikeNumber(value.textValue())) {
+    if (spelled == null && (type.decimal != null || type.ignoredDecimal)
+        && Decimal.looksLikeNumber(value.textValue())) {
       spelled = new SpelledDecimal(type, value.textValue());
     }
     switch (type.kind) {

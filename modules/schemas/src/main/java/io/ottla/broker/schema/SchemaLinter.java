@@ -8,7 +8,7 @@ import java.util.List;
 import java.util.Set;
 
 /** A linter for the mistakes that leave a schema valid but ineffective. Each instance serves one compilation. */
-final class SchemaWarnings {
+final class SchemaLinter {
   private static final int MAX_KEYWORDS = 3;
   private static final int MAX_EXAMINED_NAMES = 200;
   private static final int MAX_NAME_LENGTH = 30;
@@ -19,6 +19,8 @@ final class SchemaWarnings {
       "maxProperties", "minContains", "minimum", "minItems", "minLength", "minProperties", "multipleOf", "oneOf",
       "pattern", "patternProperties", "prefixItems", "properties", "propertyNames", "required", "then", "type",
       "unevaluatedItems", "unevaluatedProperties", "uniqueItems");
+  /** A document with only these members is meant to accept every value. */
+  private static final Set<String> DESCRIPTIVE = Set.of("$comment", "$id", "$schema", "description", "title");
 
   private final Set<String> seen = new HashSet<>();
   private final List<String> keywords = new ArrayList<>();
@@ -36,7 +38,8 @@ final class SchemaWarnings {
 
   List<String> list(JsonNode document, Subschemas subschemas) {
     seen.clear();
-    if (document.isEmpty() || subschemas.hasAssertion(document)) {
+    if (document.propertyStream().allMatch(member -> DESCRIPTIVE.contains(member.getKey()))
+        || subschemas.hasAssertion(document)) {
       return List.copyOf(keywords);
     }
     List<String> all = new ArrayList<>(List.of("The schema accepts every JSON value. " + advice(document)));

@@ -8,9 +8,9 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
-class SchemaWarningsTest {
-  private static List<String> warnings(String schema) {
-    return CompiledSchema.of(json(schema)).warnings();
+class SchemaLinterTest {
+  private static List<String> mistakes(String schema) {
+    return CompiledSchema.of(json(schema)).mistakes();
   }
 
   @ParameterizedTest
@@ -24,7 +24,7 @@ class SchemaWarningsTest {
       {'properties':{'a':{'$ref':'#'},'b':true},'additionalProperties':true} | sample value
       """)
   void aDocumentThatAssertsNothingIsReported(String schema, String advice) {
-    assertThat(warnings(schema)).singleElement().asString().contains("accepts every JSON value", advice);
+    assertThat(mistakes(schema)).singleElement().asString().contains("accepts every JSON value", advice);
   }
 
   @ParameterizedTest
@@ -34,15 +34,16 @@ class SchemaWarningsTest {
       {'$schema':'http://json-schema.org/draft-07/schema#','type':'array','prefixItems':[true]} | Check $schema
       """)
   void aKeywordWithoutEffectIsReported(String schema, String advice) {
-    assertThat(warnings(schema)).singleElement().asString().contains("has no effect", advice);
+    assertThat(mistakes(schema)).singleElement().asString().contains("has no effect", advice);
   }
 
   @ParameterizedTest
-  @ValueSource(strings = {"{}", "true", "false", "{'additionalProperties':false}", "{'if':true,'then':false}",
-      "{'$ref':'#/components/schemas/A','components':{'schemas':{'A':{'type':'object'}}}}",
-      "{'properties':{'requried':{'items':{'minimum':0}}}}",
-      "{'type':'string','nullable':true,'example':'a','format':'uuid','x-kind':1,'discriminator':{},'xml':{}}"})
-  void anEffectiveOrEmptySchemaHasNoWarning(String schema) {
-    assertThat(warnings(schema)).isEmpty();
+  @ValueSource(
+      strings = {"{}", "{'title':'Any'}", "true", "false", "{'additionalProperties':false}", "{'if':true,'then':false}",
+          "{'$ref':'#/components/schemas/A','components':{'schemas':{'A':{'type':'object'}}}}",
+          "{'properties':{'requried':{'items':{'minimum':0}}}}",
+          "{'type':'string','nullable':true,'example':'a','format':'uuid','x-kind':1,'discriminator':{},'xml':{}}"})
+  void anEffectiveOrEmptySchemaHasNoMistake(String schema) {
+    assertThat(mistakes(schema)).isEmpty();
   }
 }
