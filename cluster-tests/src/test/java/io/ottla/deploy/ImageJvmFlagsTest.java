@@ -26,9 +26,10 @@ class ImageJvmFlagsTest {
   private static final String ARGUMENT_FILES = "@/opt/ottla/jvm/";
   private static final String JAVA = Path.of(System.getProperty("java.home"), "bin", "java").toString();
   private static final String STRICT = "-XX:-IgnoreUnrecognizedVMOptions";
-  /** The flags that may differ: the heap size and its garbage collector, paths, and how a run ends. */
+  /** The flags that may differ: the heap size and its garbage collector, paths, addresses, and how a run ends. */
   private static final Pattern PER_ENVIRONMENT = Pattern.compile("(-Xm[sx]|-XX:MaxRAMPercentage=|-XX:AOTCache(Output)?="
-      + "|-XX:\\+UseSerialGC|-Djava.io.tmpdir=|-Dottla.sigterm.exit.zero=|-Dspring.context.exit=).*|" + STRICT);
+      + "|-XX:\\+UseSerialGC|-Djava.io.tmpdir=|-Dottla.sigterm.exit.zero=|-Dspring.context.exit="
+      + "|-Dottla.default.listeners=).*|" + STRICT);
 
   @TempDir
   private Path directory = Path.of(".");
