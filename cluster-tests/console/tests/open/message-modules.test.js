@@ -170,6 +170,12 @@ test('pages have every record once, despite compaction, short responses and unor
     }
   }));
 
+test('a downloaded key of a topic with text keys is a string', () => {
+  const key = (data, textKeys) => /"key":(.*),"value"/.exec(toLine({ key: base64(data), value: null }, textKeys))[1];
+  assert.deepEqual([key('1.10', true), key('"a"', true), key('1.10', false)], ['"1.10"', '"\\"a\\""', '1.10']);
+  assert.equal(key([255], true), '"/w==","key_encoding":"base64"');
+});
+
 const recordEvent = (offset, id) => ({ type: 'message', data: JSON.stringify({ offset, key: null, value: '' }), id });
 
 test('a tail keeps the newest records, and counts those that it does not show', () => {

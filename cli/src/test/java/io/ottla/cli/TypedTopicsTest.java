@@ -56,6 +56,19 @@ class TypedTopicsTest {
         .withHeader("Typed-Parts", typed)));
   }
 
+  @Test
+  void workPassesTheStoredTextKeyOfADecodedRecord() throws IOException {
+    SERVER.stubFor(get("/topics/t").willReturn(okJson("{\"partitions\":[{\"partition\":0}]}")
+        .withHeader("Typed-Parts", "value").withHeader("Key-Format", "text")));
+    SERVER.answer("/queues/q", "{\"topic\":\"t\",\"lease_ms\":600000}");
+    SERVER.stubFor(any(urlPathEqualTo("/queues/q/ack")).willReturn(okJson("{}")));
+    SERVER.stubFor(post(urlPathEqualTo("/queues/q/receive"))
+        .willReturn(okJson("[" + line(0, "\"key\":\"a\\\"b\",\"value\":1,\"value_schema_id\":1") + "]")));
+    new Cli(home).environment(Map.of("OTTLA_SERVER", SERVER.baseUrl())).run("work", "q", "--max", "1", "--", "sh", "-c",
+        "printf %s \"$OTTLA_KEY\" > \"$0/key\"", home.toString());
+    assertThat(home.resolve("key")).hasContent("a\"b");
+  }
+
   @BeforeEach
   void topic() {
     describe("value");

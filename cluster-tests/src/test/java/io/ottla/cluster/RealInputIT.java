@@ -80,7 +80,7 @@ class RealInputIT {
     Path jar = Release.executableJar("cli");
     String servers = String.join(",", cluster.brokers().stream().map(Node::clientUrl).toList());
     String summary = run(new ProcessBuilder(ProcessHandle.current().info().command().orElseThrow(), "-jar",
-        jar.toString(), "produce", topic, "--server", servers, "--key-field", "file", "--json")
+        jar.toString(), "produce", topic, "--server", servers, "--key-field", "file", "--keys", "json", "--json")
         .redirectInput(file.toFile()));
     System.out.println("[RealInput] ottla produce of " + input.size() + " records: " + summary.strip());
   }

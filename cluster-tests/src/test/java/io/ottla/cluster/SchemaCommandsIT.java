@@ -68,7 +68,7 @@ class SchemaCommandsIT {
     ottla("schemas delete orders-value --version 1");
     String versions = ottla("schemas list orders-value --deleted");
     String stored = ottla("consume orders --from-beginning --raw");
-    assertThat(stored).doesNotContain("value_schema_id", FIRST).contains("\"key\":\"a\",\"key_encoding\":\"text\"");
+    assertThat(stored).doesNotContain("value_schema_id", FIRST).contains("\"key\":\"a\",\"value\":");
     assertThat(ottla("schemas import --from " + url)).startsWith("imported 0 of 2");
 
     ottla("backup saved");

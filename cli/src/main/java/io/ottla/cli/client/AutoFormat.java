@@ -13,6 +13,7 @@ import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.ottla.cli.terminal.CommandFailure;
 import io.ottla.cli.terminal.ExitCode;
 import io.ottla.cli.terminal.Json;
+import io.ottla.formats.json.JsonKey;
 import io.ottla.formats.json.JsonLimits;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
@@ -58,6 +59,16 @@ public final class AutoFormat {
       json.nextToken();
       return record(json, line);
     }
+  }
+
+  /** Restores the stored key in a converted record of a topic with text keys, and returns the record. */
+  public static JsonNode withTextKey(JsonNode record) {
+    if (record instanceof ObjectNode fields && record.hasNonNull("key") && !record.has("key_encoding")) {
+      byte[] json = Base64.getDecoder().decode(record.path("key").asText());
+      byte[] text = JsonKey.text(json, 0, json.length);
+      fields.put("key", Base64.getEncoder().encodeToString(text == null ? json : text));
+    }
+    return record;
   }
 
   /** Returns whether the {@code key} or the {@code value} of a record is JSON that the broker has decoded. */

@@ -45,13 +45,18 @@ public final class Topics {
     return description(name).json();
   }
 
-  /** A topic as {@link #describe} returns it, and its typed parts. */
-  public record Description(JsonNode json, TypedParts typed) {}
+  /** A topic as {@link #describe} returns it, its typed parts, and whether its keys are text. */
+  public record Description(JsonNode json, TypedParts typed, boolean textKeys) {}
 
   /** Describes a topic for a consumer, with one request that the ACL to read permits. Fails if it does not exist. */
   public Description consumeSource(String name) {
     Reply reply = description(name);
-    return new Description(reply.json(), TypedParts.of(reply));
+    return new Description(reply.json(), TypedParts.of(reply), hasTextKeys(reply));
+  }
+
+  /** Reads the header of a topic's description, which a user gets even without access to the topic's settings. */
+  public static boolean hasTextKeys(Reply description) {
+    return description.headers().firstValue("Key-Format").orElse("json").equals("text");
   }
 
   /**
@@ -60,7 +65,7 @@ public final class Topics {
    * @param keyWindow how long the topic remembers an idempotency key
    * @param maxKeys how many idempotency keys each partition remembers
    */
-  public record ProduceTarget(int partitions, Duration keyWindow, long maxKeys, TypedParts typed) {}
+  public record ProduceTarget(int partitions, Duration keyWindow, long maxKeys, TypedParts typed, boolean textKeys) {}
 
   /** Describes a topic for a producer, with one request that the ACL to write permits. Fails if it does not exist. */
   public ProduceTarget produceTarget(String name) {
@@ -69,7 +74,8 @@ public final class Topics {
     // The response has no settings unless the user may describe them.
     long windowMs = topic.path("configs").path("idempotency.window.ms").asLong(DEFAULT_KEY_WINDOW.toMillis());
     return new ProduceTarget(topic.path("partitions").size(), Duration.ofMillis(windowMs),
-        topic.path("configs").path("idempotency.max.keys").asLong(DEFAULT_MAX_KEYS), TypedParts.of(reply));
+        topic.path("configs").path("idempotency.max.keys").asLong(DEFAULT_MAX_KEYS), TypedParts.of(reply),
+        hasTextKeys(reply));
   }
 
   private Reply description(String name) {

@@ -11,6 +11,7 @@ import io.ottla.cli.terminal.CommandFailure;
 import io.ottla.cli.terminal.ExitCode;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -76,6 +77,7 @@ public final class ConsumeCommand extends ClientCommand {
     List<Topics.Description> described = topicNames.stream().map(topics::consumeSource).toList();
     ReadFormat format =
         !raw && described.stream().anyMatch(topic -> topic.typed().any()) ? ReadFormat.AUTO : ReadFormat.BINARY;
+    Predicate<String> textKeys = name -> format.fetchesTextKeys(described.get(topicNames.indexOf(name)));
     String shared = group;
     if (shared != null) {
       if (atEnd) {
@@ -84,7 +86,8 @@ public final class ConsumeCommand extends ClientCommand {
       }
       return new GroupRun(console(), client,
           new GroupRun.Request(shared, topicNames, fromBeginning, follow || atEnd, max, values, uncommitted, nearest,
-              format))
+              format),
+          textKeys)
           .run();
     }
     if (atEnd) {
@@ -93,7 +96,8 @@ public final class ConsumeCommand extends ClientCommand {
     String topic = topicNames.getFirst();
     return new ConsumeRun(console(), client,
         new Request(topic, chosen(topic, described.getFirst().json()), fromBeginning, offset, fromTime,
-            follow || atEnd, max, values, uncommitted, nearest, format))
+            follow || atEnd, max, values, uncommitted, nearest, format),
+        textKeys)
         .run();
   }
 

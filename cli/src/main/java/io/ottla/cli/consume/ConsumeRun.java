@@ -16,6 +16,7 @@ import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -63,14 +64,19 @@ public final class ConsumeRun {
       @Nullable Long timeMs, boolean follow, long max, boolean values, boolean uncommitted, boolean nearest,
       ReadFormat format) {}
 
+  /** Creates a run whose lines do not depend on the topic's key format, as those of a backup. */
   public ConsumeRun(Console console, ClusterClient client, Request request) {
+    this(console, client, request, _ -> false);
+  }
+
+  ConsumeRun(Console console, ClusterClient client, Request request, Predicate<String> textKeys) {
     this.console = console;
     this.client = client;
     this.topics = new Topics(client);
     this.request = request;
     this.watch = new HeldBackWatch(console);
     this.pages = new Semaphore(request.follow() ? Integer.MAX_VALUE : MAX_CONCURRENT_PAGES);
-    this.output = new RecordOutput(console, request.max(), request.values());
+    this.output = new RecordOutput(console, request.max(), request.values(), textKeys);
   }
 
   /** The offset range to read from one partition. With {@code --follow}, the end is unbounded. */

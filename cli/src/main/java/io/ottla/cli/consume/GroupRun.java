@@ -20,6 +20,7 @@ import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -78,12 +79,12 @@ public final class GroupRun {
   public record Request(String group, List<String> topics, boolean fromBeginning, boolean follow, long max,
       boolean values, boolean uncommitted, boolean nearest, ReadFormat format) {}
 
-  public GroupRun(Console console, ClusterClient client, Request request) {
+  GroupRun(Console console, ClusterClient client, Request request, Predicate<String> textKeys) {
     this.console = console;
     this.client = client;
     this.request = request;
     this.watch = new HeldBackWatch(console);
-    this.output = new RecordOutput(console, request.max(), request.values());
+    this.output = new RecordOutput(console, request.max(), request.values(), textKeys);
     this.retryTimeout = request.follow() ? FOREVER : client.timeout();
     this.consumer = new GroupConsumer(client, new GroupConsumer.Settings(request.group(), request.topics(),
         request.fromBeginning(), request.uncommitted(), request.nearest(), request.format(), retryTimeout),

@@ -2,6 +2,7 @@ package io.ottla.cli.consume;
 
 import io.ottla.cli.client.AutoFormat;
 import io.ottla.cli.client.Reply;
+import io.ottla.cli.client.Topics;
 import java.util.List;
 import java.util.Locale;
 
@@ -25,6 +26,11 @@ public enum ReadFormat {
   /** Returns the format's name in the REST API. */
   String label() {
     return name().toLowerCase(Locale.ROOT);
+  }
+
+  /** Returns whether the topic's keys arrive as text. The auto format has already made them JSON strings. */
+  boolean fetchesTextKeys(Topics.Description topic) {
+    return this == BINARY && topic.textKeys();
   }
 
   /** Parses the response to a read or a poll. */

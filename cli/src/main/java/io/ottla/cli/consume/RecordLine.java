@@ -21,8 +21,12 @@ final class RecordLine {
   private RecordLine() {
   }
 
-  /** Returns the line in UTF-8, including its line feed. */
-  static byte[] of(FetchedRecord record) {
+  /**
+   * Returns the line in UTF-8, including its line feed.
+   *
+   * @param textKey whether a key in UTF-8 is a string without an encoding, as on a topic with {@code key.format=text}
+   */
+  static byte[] of(FetchedRecord record, boolean textKey) {
     Long timestamp = record.timestamp();
     String headers = record.headers();
     StringBuilder start = new StringBuilder(USUAL_START_LENGTH).append("{\"topic\":\"");
@@ -30,9 +34,16 @@ final class RecordLine {
     start.append("\",\"partition\":").append(record.partition()).append(",\"offset\":").append(record.offset());
     if (timestamp != null)
       start.append(",\"timestamp\":").append(timestamp.longValue());
-    return concat(utf8(start.append(",\"key\":").toString()), json("key", record.key(), record.keyDecoding()), VALUE,
+    return concat(utf8(start.append(",\"key\":").toString()), key(record, textKey), VALUE,
         json("value", record.value(), record.valueDecoding()),
         headers == null ? END : utf8(",\"headers\":" + headers + "}\n"));
+  }
+
+  private static byte[] key(FetchedRecord record, boolean textKey) {
+    byte[] key = record.key();
+    return textKey && key != null && StoredAs.of(key) != StoredAs.BASE64
+        ? utf8(quoted(new String(key, StandardCharsets.UTF_8)))
+        : json("key", key, record.keyDecoding());
   }
 
   private static byte[] json(String field, byte @Nullable [] bytes, @Nullable Decoding decoding) {

@@ -6,6 +6,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.BooleanSupplier;
+import java.util.function.Predicate;
 
 /** Prints consumed records to standard output, until the record limit is reached or the output pipe is closed. */
 final class RecordOutput {
@@ -14,14 +15,17 @@ final class RecordOutput {
   private static final int WAITS_PER_CHECK = 25;
   private final Console console;
   private final boolean values;
+  private final Predicate<String> textKeys;
   private final AtomicLong left;
   private final AtomicBoolean over = new AtomicBoolean();
 
   /**
    * @param max the maximum total number of records; negative for no limit
    * @param values whether to print only the raw values
+   * @param textKeys returns whether the fetched keys of a topic are text, see {@link ReadFormat#fetchesTextKeys}
    */
-  RecordOutput(Console console, long max, boolean values) {
+  RecordOutput(Console console, long max, boolean values, Predicate<String> textKeys) {
+    this.textKeys = textKeys;
     this.console = console;
     this.values = values;
     this.left = new AtomicLong(max < 0 ? Long.MAX_VALUE : max);
@@ -42,7 +46,7 @@ final class RecordOutput {
         console.out().writeBytes(value);
       console.out().write('\n');
     } else {
-      console.out().writeBytes(RecordLine.of(fetched));
+      console.out().writeBytes(RecordLine.of(fetched, textKeys.test(fetched.topic())));
     }
     return true;
   }

@@ -68,10 +68,11 @@ public final class SearchCommand extends ClientCommand {
       return ExitCode.OK;
     ClusterClient client = client();
     Topics topics = new Topics(client);
-    boolean decodes = topics.consumeSource(topic).typed().any() && !raw;
+    Topics.Description described = topics.consumeSource(topic);
+    ReadFormat format = !raw && described.typed().any() ? ReadFormat.AUTO : ReadFormat.BINARY;
     if (!isolation.isUncommitted())
       HeldBack.report(console(), heldBack(topics));
-    return new SearchRun(console(), client, path, decodes ? ReadFormat.AUTO : ReadFormat.BINARY, max, values).run();
+    return new SearchRun(console(), client, path, format, max, values, format.fetchesTextKeys(described)).run();
   }
 
   private List<HeldBack> heldBack(Topics topics) {

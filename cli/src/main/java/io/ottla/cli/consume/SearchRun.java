@@ -36,13 +36,14 @@ final class SearchRun {
   private long advancedNs = System.nanoTime();
 
   /** @param max the maximum number of matches; negative for no limit */
-  SearchRun(Console console, ClusterClient client, String path, ReadFormat format, long max, boolean values) {
+  SearchRun(Console console, ClusterClient client, String path, ReadFormat format, long max, boolean values,
+      boolean textKeys) {
     this.console = console;
     this.client = client;
     this.path = path;
     this.format = format;
     this.max = max < 0 ? Long.MAX_VALUE : max;
-    this.output = new RecordOutput(console, max, values);
+    this.output = new RecordOutput(console, max, values, _ -> textKeys);
   }
 
   int run() throws InterruptedException {

@@ -69,10 +69,10 @@ public final class TailCommand extends ClientCommand {
         + ReplicaOption.query(nearest);
     String greeting = fromBeginning || back > 0 ? ""
         : "waiting for new records (--last N or --from-beginning also prints existing records)";
-    RecordOutput output = new RecordOutput(console(), max, values);
+    ReadFormat format = !raw && described.typed().any() ? ReadFormat.AUTO : ReadFormat.BINARY;
+    RecordOutput output = new RecordOutput(console(), max, values, _ -> format.fetchesTextKeys(described));
     TailEvents events = new TailEvents(back > 0 ? beforeEnd(client, partitions, back) : "",
         event -> output.print(FetchedRecord.of(event)), console()::printErr);
-    ReadFormat format = !raw && described.typed().any() ? ReadFormat.AUTO : ReadFormat.BINARY;
     return new TailRun(console(), client, path, filter, format, events, output, greeting).run();
   }
 

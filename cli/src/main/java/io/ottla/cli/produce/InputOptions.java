@@ -32,6 +32,12 @@ public record InputOptions(InputFormat format, @Nullable Charset encoding, boole
     ANY
   }
 
+  /** Returns the options for a topic with text keys, on which every input format has that default. */
+  InputOptions forTextKeys() {
+    return new InputOptions(format, encoding, anyBytes, lineEnds, keyField, keySeparator, keys(KeyBytes.TEXT), csv,
+        keepPartitions, fromBackup);
+  }
+
   KeyBytes keys(KeyBytes suggested) {
     KeyBytes chosen = keys;
     return chosen == null ? suggested : chosen;

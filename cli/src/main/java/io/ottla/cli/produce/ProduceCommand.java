@@ -28,9 +28,8 @@ import picocli.CommandLine.Parameters;
         "  ottla produce orders --key-field customer.id < orders.ndjson",
         "  ottla produce orders --input csv --key-field id < orders.csv",
         "  ottla consume orders --from-beginning | ottla produce copy", "",
-        "--key-field and the REST API's JSON format keep the quotes of a string key; --key-separator and the text "
-            + "format do not. The two forms are different keys and can go to different partitions. Use --keys json or "
-            + "--keys text to make them match.",
+        "A string key has no quotes, as with Kafka's StringSerializer. On a topic with key.format=json, a key from "
+            + "JSON or CSV input has quotes. --keys overrides both.",
         "",
         "On a typed topic, the broker encodes JSON with the latest schema of the topic's subject. A key or value "
             + "that already has a schema id is sent unchanged, and so is all input with --raw.",
@@ -78,8 +77,8 @@ public final class ProduceCommand extends ClientCommand {
       description = "Text lines are KEY TEXT VALUE, split at the first TEXT.")
   private String keySeparator = "";
   @Option(names = "--keys", paramLabel = "json|text",
-      description = "Whether a string key has quotes, as in JSON, or none. Default: json with --key-field, text with "
-          + "--key-separator.")
+      description = "Whether a string key has quotes, as in JSON, or none. Default: the topic's key.format, but text with "
+          + "--key-separator and --record-key.")
   private @Nullable KeyBytes keys;
   @Option(names = "--text-keys", description = "The same as --keys text.")
   private boolean textKeys;
@@ -129,14 +128,19 @@ public final class ProduceCommand extends ClientCommand {
     InputOptions input = new InputOptions(format, binary ? null : charset(), binary, lineEnds, keyField, keySeparator,
         textKeys ? KeyBytes.TEXT : keys, new CsvOptions(valueColumn, columns, header, allRows), keepPartitions,
         false);
-    Request request = new Request(topic, input, partition, delay, acks, inFlight, batchRecords, batchBytes,
-        Duration.ofSeconds(retrySeconds), retryUnknown, skipRejected, printOffsets, json);
-    ProduceRun.check(request);
+    ProduceRun.check(request(input));
     schemas.check();
     UnaryOperator<InputRecord> overlay = records.overlay(input);
     ClusterClient client = client();
     Topics.ProduceTarget target = new Topics(client).produceTarget(topic);
-    return new ProduceRun(console(), client, request, target, schemas.encoding(client, topic, target), overlay).run();
+    Encoding encoded = schemas.encoding(client, topic, target);
+    Request request = request(target.textKeys() && encoded.key() == null ? input.forTextKeys() : input);
+    return new ProduceRun(console(), client, request, target, encoded, overlay).run();
+  }
+
+  private Request request(InputOptions input) {
+    return new Request(topic, input, partition, delay, acks, inFlight, batchRecords, batchBytes,
+        Duration.ofSeconds(retrySeconds), retryUnknown, skipRejected, printOffsets, json);
   }
 
   private @Nullable Charset charset() {

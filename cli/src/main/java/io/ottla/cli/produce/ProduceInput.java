@@ -182,7 +182,8 @@ final class ProduceInput {
         text = lines.next();
       }
       return text == null ? null
-          : new RecordLineParser(lines.number(), text, options.keepPartitions(), options.fromBackup()).parse();
+          : new RecordLineParser(lines.number(), text, options.keepPartitions(), options.fromBackup())
+              .parse(options.keys(KeyBytes.JSON));
     }
   }
 }

@@ -143,12 +143,17 @@ public final class RecordLineParser {
     }
   }
 
-  InputRecord parse() throws IOException, BadLine {
+  private InputRecord parse() throws IOException, BadLine {
+    return parse(KeyBytes.JSON);
+  }
+
+  /** @param keys how a key is stored that is a string without an encoding */
+  InputRecord parse(KeyBytes keys) throws IOException, BadLine {
     try (JsonParser json = PARSERS.createParser(text)) {
       if (json.nextToken() != JsonToken.START_OBJECT) {
         throw new BadLine(line, "it is not a JSON object", FIELDS);
       }
-      InputRecord parsed = fields(json);
+      InputRecord parsed = fields(json, keys);
       if (json.nextToken() != null) {
         throw new BadLine(line, "it is not JSON: there is more text after the value");
       }
@@ -158,7 +163,7 @@ public final class RecordLineParser {
     }
   }
 
-  private InputRecord fields(JsonParser json) throws IOException, BadLine {
+  private InputRecord fields(JsonParser json, KeyBytes keys) throws IOException, BadLine {
     Set<String> seen = new HashSet<>();
     Field key = null;
     Field value = null;
@@ -181,7 +186,7 @@ public final class RecordLineParser {
         case "value" -> value = field(json);
         case "key_encoding" -> keyEncoding = scalar(json, name);
         case "value_encoding" -> valueEncoding = scalar(json, name);
-        case "timestamp" -> timestamp = timestamp(json);
+        case "timestamp" -> timestamp = timestamp(json, fromBackup || seen.contains("offset"));
         case "headers" -> headers = headers(json);
         case "partition" -> partition = keepPartition ? partition(json) : null;
         case "offset" -> offset = fromBackup && token == JsonToken.VALUE_NUMBER_INT ? json.getLongValue() : -1;
@@ -201,6 +206,9 @@ public final class RecordLineParser {
     }
     if (fromBackup && !(seen.contains("key") && seen.contains("value"))) { // a backup writes a null explicitly
       throw new BadLine(line, "it has no " + (seen.contains("key") ? "value" : "key"));
+    }
+    if (keys == KeyBytes.TEXT && keyEncoding == null && key != null && text[key.from()] == '"') {
+      keyEncoding = "text";
     }
     // A decoded null is a value and not a tombstone, and the header with the schema id describes only encoded bytes.
     return new InputRecord(line, keyDecoded && key == null ? jsonNull() : bytes("key", key, keyEncoding),
@@ -281,7 +289,8 @@ public final class RecordLineParser {
     }
   }
 
-  private @Nullable Long timestamp(JsonParser json) throws IOException, BadLine {
+  /** @param wasStored whether a number is milliseconds even if it looks like seconds */
+  private @Nullable Long timestamp(JsonParser json, boolean wasStored) throws IOException, BadLine {
     String time = scalar(json, "timestamp");
     if (time == null) {
       return null;
@@ -295,7 +304,7 @@ public final class RecordLineParser {
       if (millis < NO_TIMESTAMP) {
         throw new BadLine(line, "its timestamp " + time + " is before 1970");
       }
-      return millis == NO_TIMESTAMP ? null : fromBackup ? millis : Timestamps.requireMillis(millis);
+      return millis == NO_TIMESTAMP ? null : wasStored ? millis : Timestamps.requireMillis(millis);
     } catch (ArithmeticException | NumberFormatException e) {
       throw new BadLine(line, "its timestamp " + time + " is not a number of milliseconds since 1970");
     } catch (IllegalArgumentException e) {

@@ -10,6 +10,7 @@ import io.ottla.cli.client.QueueAddress;
 import io.ottla.cli.client.QueueClient;
 import io.ottla.cli.client.QueueClient.Kind;
 import io.ottla.cli.client.Reply;
+import io.ottla.cli.client.Topics;
 import io.ottla.cli.client.TypedParts;
 import io.ottla.cli.terminal.CommandFailure;
 import io.ottla.cli.terminal.ExitCode;
@@ -41,6 +42,8 @@ final class LeaseClient {
   private final AtomicBoolean paused = new AtomicBoolean();
   private volatile @Nullable Policy policy;
   private volatile boolean decodes;
+  /** Whether the broker returns text keys as JSON strings. */
+  private volatile boolean stringKeys;
   /** Guarded by this object's monitor. */
   private long policyReadNs;
 
@@ -85,6 +88,7 @@ final class LeaseClient {
     Reply reply = send(call, client.timeout(), retryFor).reply();
     // If the topic is missing, the first receive request reports the queue's state.
     decodes = reply.status() != 404 && TypedParts.of(ClusterClient.checked(reply)).any();
+    stringKeys = decodes && Topics.hasTextKeys(reply);
   }
 
   /** Returns the queue's settings, and reads them again at most once a second. A failure keeps the earlier ones. */
@@ -124,7 +128,8 @@ final class LeaseClient {
     Call call = post("receive?format=" + (decodes ? "auto" : "binary") + "&max_records=" + max + "&lease_ms="
         + lease.toMillis() + "&timeout=" + wait.toMillis(), "");
     Reply reply = send(call, wait.plus(client.timeout()), retryLimit).reply();
-    return (decodes && reply.ok() ? AutoFormat.records(reply) : checked(reply)).valueStream().map(Delivery::new)
+    return (decodes && reply.ok() ? AutoFormat.records(reply) : checked(reply)).valueStream()
+        .map(json -> new Delivery(stringKeys ? AutoFormat.withTextKey(json) : json))
         .toList();
   }
 

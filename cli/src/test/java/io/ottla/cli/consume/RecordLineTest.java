@@ -42,8 +42,8 @@ final class RecordLineTest {
       assertThat(parsed).as("seed %d", seed).hasSize(page.size());
       for (int i = 0; i < parsed.size(); i++) {
         byte[] expected = reference(page.get(i)).getBytes(StandardCharsets.UTF_8);
-        assertThat(RecordLine.of(parsed.get(i))).as("seed %d", seed).isEqualTo(expected);
-        assertThat(RecordLine.of(FetchedRecord.of(page.get(i)))).as("seed %d", seed).isEqualTo(expected);
+        assertThat(RecordLine.of(parsed.get(i), false)).as("seed %d", seed).isEqualTo(expected);
+        assertThat(RecordLine.of(FetchedRecord.of(page.get(i)), false)).as("seed %d", seed).isEqualTo(expected);
       }
     }
   }
@@ -65,7 +65,7 @@ final class RecordLineTest {
       List<FetchedRecord> parsed = FetchedRecord.listOf(reply(Json.compact(page)));
       assertThat(parsed).hasSize(page.size());
       for (int i = 0; i < parsed.size(); i++) {
-        assertThat(RecordLine.of(parsed.get(i))).as("seed %d", seed)
+        assertThat(RecordLine.of(parsed.get(i), false)).as("seed %d", seed)
             .isEqualTo(reference(page.get(i)).getBytes(StandardCharsets.UTF_8));
       }
     }

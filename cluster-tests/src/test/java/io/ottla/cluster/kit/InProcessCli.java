@@ -13,9 +13,13 @@ import java.util.Map;
 public record InProcessCli(int exitCode, String out, String err) {
   /** Runs the command with an empty standard input. */
   public static InProcessCli run(Path home, Map<String, String> environment, String... arguments) {
+    return run(new byte[0], home, environment, arguments);
+  }
+
+  public static InProcessCli run(byte[] input, Path home, Map<String, String> environment, String... arguments) {
     ByteArrayOutputStream out = new ByteArrayOutputStream();
     ByteArrayOutputStream err = new ByteArrayOutputStream();
-    Console console = new Console(new ByteArrayInputStream(new byte[0]),
+    Console console = new Console(new ByteArrayInputStream(input),
         new PrintStream(out, false, StandardCharsets.UTF_8), new PrintStream(err, false, StandardCharsets.UTF_8),
         Console.Terminals.NONE, false);
     int exitCode = io.ottla.cli.Ottla.run(new Context(console, home, "java", environment), arguments);

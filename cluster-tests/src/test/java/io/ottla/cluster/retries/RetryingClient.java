@@ -129,7 +129,7 @@ final class RetryingClient implements AutoCloseable {
   /** The requests alternate between records with keys, records without keys, and a body without an envelope. */
   private static String body(int number) {
     return switch (number % 3) {
-      case 0 -> values(number).stream().map(value -> "{\"key\":" + value + ",\"value\":" + value + "}")
+      case 0 -> values(number).stream().map(value -> "{\"key\":[" + value + "],\"value\":" + value + "}")
           .collect(Collectors.joining(",", "{\"records\":[", "]}"));
       case 1 -> values(number).stream().map(value -> "{\"value\":" + value + "}")
           .collect(Collectors.joining(",", "{\"records\":[", "]}"));

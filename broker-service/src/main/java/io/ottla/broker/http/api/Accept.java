@@ -22,6 +22,8 @@ import org.springframework.util.MimeTypeUtils;
 public final class Accept {
   private static final List<String> GENERIC = List.of("*/*", "application/*", MediaTypes.JSON, MediaTypes.V2);
 
+  private static final String PROXY_PREFIX = "application/vnd.kafka.";
+
   /** The record formats in order of preference, used if the {@code Accept} header excludes the endpoint's default. */
   private static final List<EmbeddedFormat> ALL = List.of(EmbeddedFormat.AUTO, EmbeddedFormat.JSON,
       EmbeddedFormat.TEXT, EmbeddedFormat.BINARY);
@@ -88,6 +90,15 @@ public final class Accept {
     String header = header(request);
     return header != null && ranges(header).stream().anyMatch(range -> range.quality() > 0
         && (range.type().equals(MediaTypes.REGISTRY) || range.type().equals(MediaTypes.REGISTRY_UNVERSIONED)));
+  }
+
+  /**
+   * Returns whether the {@code Accept} or the {@code Content-Type} header names a media type of the REST proxies. A
+   * client that also accepts the auto format by name, as generated clients do, is not a client of those proxies.
+   */
+  public static boolean namesProxyType(HttpServletRequest request) {
+    String named = (header(request) + "," + request.getContentType()).toLowerCase(Locale.ROOT);
+    return named.contains(PROXY_PREFIX) && !named.contains(EmbeddedFormat.AUTO.mediaType());
   }
 
   /**

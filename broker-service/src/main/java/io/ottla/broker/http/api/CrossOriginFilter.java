@@ -24,7 +24,7 @@ public final class CrossOriginFilter extends CorsFilter {
   private static final List<String> EXPOSED = List.of(ApiFilter.REQUEST_ID, "Retry-After", "Warning", "Link",
       "Start-Offset", "Next-Offset", "Next-Cursor", "Topic-Id", "High-Watermark", "Last-Stable-Offset",
       "Log-Start-Offset",
-      "Unavailable-Partitions", "Metadata-Level", "Typed-Parts", "Filter-Applied",
+      "Unavailable-Partitions", "Metadata-Level", "Typed-Parts", "Key-Format", "Filter-Applied",
       "Group-Generation", "Offset-Reset", "Offset-Skip", "Poll-Id", "Idempotency-Replayed", GuardHeaders.WINDOW,
       "Producer-Epoch", "Producer-Seq", "Producer-Expected-Seq", "Producer-Received-Seq", "ETag", "Location",
       "Schema-Version");

@@ -11,6 +11,7 @@ import io.ottla.broker.http.api.docs.ApiDoc;
 import io.ottla.broker.http.api.docs.ResponseHeader;
 import io.ottla.broker.http.api.records.read.DecodeParameter;
 import io.ottla.broker.http.api.records.read.ReadParameters;
+import io.ottla.broker.http.api.records.read.RecordFormat;
 import io.ottla.broker.records.decode.DecodeMode;
 import io.ottla.broker.records.decode.Decodings;
 import io.ottla.broker.records.filter.RecordFilter;
@@ -149,7 +150,8 @@ public final class SearchController {
       if (!body.prepare(request, response)) {
         return;
       }
-      search.start(new SearchWriter(body, topic, format, shown != DecodeMode.NEVER, scan,
+      search.start(new SearchWriter(body, topic, RecordFormat.of(request, format, decodings),
+          shown != DecodeMode.NEVER, scan,
           ErrorResponseWriter.detached(request)),
           () -> searches.release(caller));
       release = () -> {};

@@ -1,10 +1,10 @@
 package io.ottla.broker.http.console;
 
-import io.ottla.broker.http.api.EmbeddedFormat;
 import io.ottla.broker.http.api.EventWriter;
 import io.ottla.broker.http.api.JsonBytes;
 import io.ottla.broker.http.api.StreamedResponse;
 import io.ottla.broker.http.api.records.read.PartitionJson;
+import io.ottla.broker.http.api.records.read.RecordFormat;
 import io.ottla.broker.records.decode.DecodedRecord;
 import io.ottla.broker.records.fetch.PartitionRecords;
 import io.ottla.broker.records.search.SearchOutput;
@@ -22,7 +22,7 @@ final class SearchWriter extends EventWriter implements SearchOutput {
   private static final int FRAME_BYTES = 32;
 
   private final String topic;
-  private final EmbeddedFormat format;
+  private final RecordFormat format;
   private final boolean showsDecoded;
   private final SearchScan scan;
   private final Function<OttlaException, String> errors;
@@ -31,7 +31,7 @@ final class SearchWriter extends EventWriter implements SearchOutput {
    * @param showsDecoded whether a hit has the decoded record, which the filter may see in any case
    * @param errors formats an error body
    */
-  SearchWriter(StreamedResponse response, String topic, EmbeddedFormat format, boolean showsDecoded, SearchScan scan,
+  SearchWriter(StreamedResponse response, String topic, RecordFormat format, boolean showsDecoded, SearchScan scan,
       Function<OttlaException, String> errors) {
     super(response);
     this.topic = topic;
@@ -53,7 +53,7 @@ final class SearchWriter extends EventWriter implements SearchOutput {
       long offset = hit.records().offset(0);
       throw new OttlaException(ErrorCode.UNDECODABLE_RECORD,
           "The record at offset " + offset + " of partition " + hit.partition() + " matches, but format="
-              + format.shortName()
+              + format.embedded().shortName()
               + " cannot represent it. Continue at the cursor with format=auto.",
           Map.of("topic", topic, "partition", hit.partition(), "offset", offset));
     }

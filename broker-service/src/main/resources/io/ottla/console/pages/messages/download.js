@@ -1,3 +1,4 @@
+import { path, request } from '../../core/api.js';
 import { mapConcurrently } from './merge.js';
 import { toLine } from './record.js';
 import { readRecord } from './source.js';
@@ -23,7 +24,10 @@ export function download(name, parts) {
  * @param {import('./record.js').Row[]} rows
  */
 export async function downloadRows(source, rows) {
+  const { headers, body } = await request({ method: 'GET', path: path`/topics/${source.topic}` });
+  await body?.cancel();
+  const textKeys = headers.get('Key-Format') === 'text';
   const line = async (/** @type {import('./record.js').Row} */ row) =>
-    new Blob([toLine(row.abridged ? await readRecord(source, row) : row)]);
+    new Blob([toLine(row.abridged ? await readRecord(source, row) : row, textKeys)]);
   download('records.ndjson', await mapConcurrently([...rows], line));
 }

@@ -130,8 +130,11 @@ function member(name, base64) {
  * Returns a line of NDJSON in the API's auto format. JSON with white space becomes text, so that its bytes are kept.
  *
  * @param {BinaryRecord} record
+ * @param {boolean} textKeys whether the topic's keys are text
  */
-export function toLine({ topic, partition, offset, timestamp, key, value, headers }) {
+export function toLine({ topic, partition, offset, timestamp, key, value, headers }, textKeys = false) {
+  const text = textKeys && key !== null ? decodeUtf8(fromBase64(key)) : null;
+  const keyMember = text === null ? member('key', key) : `"key":${JSON.stringify(text)}`;
   const rest = JSON.stringify({ partition, offset, timestamp, headers }).slice(1);
-  return `{"topic":${JSON.stringify(topic)},${member('key', key)},${member('value', value)},${rest}\n`;
+  return `{"topic":${JSON.stringify(topic)},${keyMember},${member('value', value)},${rest}\n`;
 }

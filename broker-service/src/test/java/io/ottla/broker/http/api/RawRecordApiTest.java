@@ -111,7 +111,7 @@ class RawRecordApiTest {
   @CsvSource(delimiter = '|', value = {
       "auto   | 200 | {\"topic\":\"orders\",\"key\":null,\"value\":\"hi\",\"value_encoding\":\"text\",\"partition\":0,",
       "text   | 200 | {\"topic\":\"orders\",\"key\":null,\"value\":\"hi\",\"partition\":0,",
-      "binary | 200 | {\"topic\":\"orders\",\"key\":null,\"value\":\"aGk=\",\"partition\":0,",
+      "binary | 200 | {\"topic\":\"orders\",\"key\":null,\"value\":\"aGk=\",\"key_encoding\":\"base64\",",
       "json   | 422 | {\"error_code\":422,", "xml    | 400 | {\"error_code\":400,"})
   void formatReturnsTheRecordObject(String format, int status, String start) throws Exception {
     read(null, "hi");

@@ -190,7 +190,8 @@ class RecordsApiTest {
     assertThat(at.statusCode()).isEqualTo(422);
     assertThat(at.body()).isEqualTo("""
         {"error_code":422,"message":"value deserialization error for format json at offset 1. To read every \
-        record, specify application/vnd.ottla.auto.v2+json in the Accept header; to skip this record, read from offset 2.",\
+        record with format=auto, specify application/vnd.ottla.auto.v2+json in the Accept header; \
+        to skip this record, read from offset 2.",\
         "outcome":"refused","topic":"orders","partition":0,"offset":1}""");
     assertThat(at.headers().firstValue("Next-Offset")).hasValue("2");
     assertThat(at.headers().firstValue("Content-Type")).hasValue(JSON);

@@ -16,6 +16,8 @@ import io.ottla.broker.records.produce.Validation;
 import io.ottla.broker.records.typed.TestSubjects;
 import io.ottla.broker.runtime.SingleBroker;
 import io.ottla.common.memory.HeldMemory;
+import io.ottla.common.metadata.ConfigResource;
+import io.ottla.common.metadata.MetadataRecord;
 import io.ottla.common.metadata.registry.SchemaType;
 import io.ottla.common.record.Header;
 import io.ottla.common.record.Murmur2;
@@ -124,6 +126,28 @@ class TypedProduceApiTest {
     read(200, post(BODY, JSON, "{}", "Record-Key", "ok"));
     assertThat(broker.records().stream().map(Record::key))
         .containsExactlyInAnyOrder(new byte[] {0, 0, 0, 0, 2, 0, 24}, new byte[] {0, 0, 0, 0, 2, 2, 4, 'o', 'k'});
+  }
+
+  @Test
+  void theKeyFormatDoesNotAffectTypedKeys() throws Exception {
+    register("orders-key", json("['int','string']"));
+    broker.set("key.schema.validation", "full");
+    cluster.change(List.of(new MetadataRecord.ConfigRecord(ConfigResource.topic("orders"), "key.format", "text")));
+    read(200, post(V2, JSON, "{'records':[{'key':'12'},{'key':12}]}"));
+    read(200, post(BODY + "?key_field=k", JSON, "{'k':'12'}{'k':12}"));
+    assertThat(broker.records().stream().map(one -> HexFormat.of().formatHex(one.key())))
+        .containsExactlyInAnyOrder("000000000202043132", "000000000202043132", "00000000020018", "00000000020018");
+  }
+
+  @Test
+  void aDecodedRecordIsProducedAgainWithItsOwnSchema() throws Exception {
+    register("orders-value", json("['null','long']"));
+    broker.set("value.schema.validation", "full");
+    read(200, post(V2, JSON, """
+        {'records':[{'value':{'id':7,'note':'rush'},'value_schema_id':1,'partition':0,'offset':8},
+         {'value':null,'value_schema_id':2,'partition':0,'offset':9},
+         {'value':'AAAAAAEOAghydXNo','value_encoding':'base64','partition':0}]}"""));
+    assertThat(values()).containsExactly(RUSH, "000000000200", RUSH);
   }
 
   @Test

@@ -31,8 +31,8 @@ final class KeysScenario {
     var scenario = new KeysScenario(cluster);
     cluster.create(scenario.topic, 6);
     cluster.produce(KEYS.stream().map(key -> new ProducerRecord<>(scenario.topic, key, "java")).toList());
-    scenario.post(restUrl, "", "1");
-    scenario.post(restUrl, "?text_keys=true", "2");
+    scenario.post(restUrl, "?text_keys=false", "1");
+    scenario.post(restUrl, "", "2");
     scenario.kcat(directory, "default");
     scenario.kcat(directory, "murmur2", "-X", "partitioner=murmur2_random");
 

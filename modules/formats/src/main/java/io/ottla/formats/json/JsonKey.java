@@ -6,6 +6,7 @@ import com.fasterxml.jackson.core.JsonToken;
 import io.ottla.formats.text.ByteScan;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -54,6 +55,31 @@ public final class JsonKey {
       write(tree(parser), out);
     }
     return out.toByteArray();
+  }
+
+  /** Returns the canonical bytes of the JSON string with this content. */
+  public static byte[] ofString(String text) {
+    ByteArrayOutputStream out = new ByteArrayOutputStream(text.length() + 2);
+    string(text, out);
+    return out.toByteArray();
+  }
+
+  /**
+   * Returns the UTF-8 content of the valid JSON value in a range. Returns null if the value is not a string, or has an
+   * unpaired surrogate.
+   */
+  public static byte @Nullable [] text(byte[] json, int from, int to) {
+    if (json[from] != '"') {
+      return null;
+    }
+    if (isAsWritten(json, from, to)) {
+      return Arrays.copyOfRange(json, from + 1, to - 1);
+    }
+    try (JsonParser parser = PARSERS.createParser(json, from, to - from)) {
+      return Utf8.encode(parser.nextTextValue());
+    } catch (IOException e) {
+      throw new UncheckedIOException(e);
+    }
   }
 
   /** Returns whether a valid UTF-8 JSON string, including its quotes, has no escapes and is thus already canonical. */

@@ -4,6 +4,7 @@ import io.ottla.common.error.ErrorCode;
 import io.ottla.common.error.OttlaException;
 import io.ottla.common.metadata.PartitionState;
 import io.ottla.common.metadata.TopicImage;
+import io.ottla.common.metadata.TopicKeys;
 import io.ottla.common.security.AclOperation;
 import io.ottla.common.wire.admin.CreatePartitionsRequest;
 import io.ottla.common.wire.admin.CreateTopicRequest;
@@ -54,6 +55,11 @@ public final class TopicAdmin {
   private static PartitionState partition(TopicImage topic, int partition) {
     return topic.partition(partition)
         .orElseThrow(() -> ErrorCode.UNKNOWN_PARTITION.exception("Partition " + partition + " not found."));
+  }
+
+  /** Returns whether the stored keys of a topic are text. Needs no ACL. */
+  public boolean hasTextKeys(String topic) {
+    return TopicKeys.areText(cluster.image(), topic);
   }
 
   /** Returns the cluster's metadata level. Needs no ACL. */

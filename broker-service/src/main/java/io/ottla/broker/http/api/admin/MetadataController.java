@@ -22,6 +22,7 @@ import io.ottla.common.metadata.BrokerRegistration;
 import io.ottla.common.metadata.MetadataLevel;
 import io.ottla.common.metadata.PartitionState;
 import io.ottla.common.metadata.TopicImage;
+import io.ottla.common.metadata.settings.KeyFormat;
 import io.ottla.common.metadata.settings.RecordPart;
 import io.swagger.v3.oas.annotations.Operation;
 import io.swagger.v3.oas.annotations.Parameter;
@@ -89,7 +90,7 @@ public final class MetadataController {
 
   @Operation(operationId = "describeTopic", summary = "Describe a topic with its partitions and effective settings")
   @ApiResponse(responseCode = "200", description = "The topic.")
-  @ApiDoc(headers = {ResponseHeader.METADATA_LEVEL, ResponseHeader.TYPED_PARTS})
+  @ApiDoc(headers = {ResponseHeader.METADATA_LEVEL, ResponseHeader.TYPED_PARTS, ResponseHeader.KEY_FORMAT})
   @GetMapping("/topics/{topic}")
   TopicView topic(TopicAdmin topics, ConfigAdmin configs, @PathVariable String topic, HttpServletRequest request,
       HttpServletResponse response) {
@@ -97,6 +98,7 @@ public final class MetadataController {
         ? PathParameters.unhosted()
         : ErrorCode.UNKNOWN_TOPIC_OR_PARTITION.exception("Topic " + topic + " not found."));
     response.setIntHeader("Metadata-Level", topics.metadataLevel());
+    response.setHeader("Key-Format", (topics.hasTextKeys(topic) ? KeyFormat.TEXT : KeyFormat.JSON).value());
     if (found.isTyped()) {
       response.setHeader("Typed-Parts", Stream.of(RecordPart.values())
           .filter(part -> found.typing().rule(part).isTyped()).map(RecordPart::label).collect(Collectors.joining(",")));

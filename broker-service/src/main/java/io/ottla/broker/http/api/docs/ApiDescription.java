@@ -153,6 +153,9 @@ public final class ApiDescription implements OperationCustomizer, OpenApiCustomi
       moveRegistryParametersLast(operation);
       errors.addAll(List.of(doc.errors()));
       ErrorResponse.addAll(path, method, operation, errors, components);
+      if (operation.getOperationId().equals("poll")) {
+        preferPlainJson(Objects.requireNonNull(operation.getResponses().get("200")));
+      }
     }));
     // The root also responds to the clients of the schema registry, but its errors keep the types of the v2 API.
     ApiResponse success = Objects.requireNonNull(ordered.get("/")).getGet().getResponses().get("200");
@@ -161,6 +164,13 @@ public final class ApiDescription implements OperationCustomizer, OpenApiCustomi
         .forEach(type -> root.addMediaType(type, root.get(MediaTypes.V2)));
     components.getSchemas().values().forEach(Examples::removeFrom);
     api.setPaths(ordered);
+  }
+
+  /** Generated clients request the first media type. This one keeps the consumer's format, and follows key.format. */
+  private static void preferPlainJson(ApiResponse records) {
+    Content content = new Content().addMediaType(MediaTypes.JSON, RecordSchemas.records(EmbeddedFormat.JSON));
+    content.putAll(records.getContent());
+    records.setContent(content);
   }
 
   /** Generated clients take their arguments by position, so later parameters must follow the released headers. */

@@ -193,8 +193,8 @@ public enum ErrorResponse {
   }
 
   private static String undecodableMessage(String next) {
-    return "value deserialization error for format json at offset 7. To read every record, specify "
-        + "application/vnd.ottla.auto.v2+json in the Accept header; to skip this record, " + next + ".";
+    return "value deserialization error for format json at offset 7. To read every record with format=auto, "
+        + "specify " + "application/vnd.ottla.auto.v2+json in the Accept header; to skip this record, " + next + ".";
   }
 
   /** Appends the common error responses and the {@code specific} ones to an OpenAPI operation's responses. */

@@ -27,6 +27,8 @@ public final class RecordSchemas {
   private static final String MESSAGE = "What failed, and what to do.";
   private static final String REQUEST_ID = "With status 500: the ID of the request in the broker's log.";
 
+  private static final String STRING_ENCODING =
+      "With `application/json`: the field is a string that holds the bytes in this encoding, as in a read.";
   private static final String WITH_SCHEMA = "In the formats avro, protobuf and jsonschema: ";
   private static final String SKIPPING = "Only with `skip_invalid` or `dead_letter_topic`: ";
 
@@ -80,7 +82,9 @@ public final class RecordSchemas {
   record ProduceRecord(
       @Schema(description = "Any JSON value (json), a base64 string (binary) or a string (text). Null or absent for "
           + "no key. Equal values are the same key in any spelling, and go to the same partition.") Object key,
+      @Schema(allowableValues = {"text", "base64"}, description = STRING_ENCODING) String keyEncoding,
       @Schema(description = "Encoded like the key. Null or absent for a tombstone.") Object value,
+      @Schema(allowableValues = {"text", "base64"}, description = STRING_ENCODING) String valueEncoding,
       @Schema(description = "By default the key selects the partition, or else chance.") @Nullable Integer partition,
       @Schema(types = {"integer", "string", "null"}, format = "int64",
           description = TIME + " The default is the time of arrival.") Object timestamp,
@@ -117,8 +121,9 @@ public final class RecordSchemas {
       @Schema(description = "The same as `error`. Absent if the record was written.") String message,
       Outcome outcome) {}
 
-  @Schema(enumAsRef = true, description = "In the `auto` format: the encoding of a key or value that is not JSON and "
-      + "is returned as a string. Absent for JSON.")
+  @Schema(enumAsRef = true,
+      description = "The encoding of a key or value that is returned as a string. Absent for JSON, "
+          + "for a text key of a topic with `key.format=text`, and in the formats of the REST proxies.")
   enum Encoding {
     @JsonProperty("text")
     TEXT,
@@ -179,7 +184,7 @@ public final class RecordSchemas {
       case JSON -> "'key':'user-7','value':{'amount':12},'headers':[{'key':'trace','value':'YWJj'}]";
       case BINARY -> "'key':'dXNlci03','value':'eyJhbW91bnQiOjEyfQ=='";
       case TEXT -> "'key':'user-7','value':'hello'";
-      case AUTO -> "'key':'user-7','key_encoding':'text','value':{'amount':12}";
+      case AUTO -> "'key':'user-7','value':{'amount':12}";
       case AVRO -> "'key':null,'value':{'amount':12,'note':{'string':'rush'}},'value_schema_id':1";
       case PROTOBUF, JSONSCHEMA -> "'key':null,'value':{'amount':12},'value_schema_id':1";
     };

@@ -19,6 +19,7 @@ public enum ResponseHeader {
   METADATA_LEVEL("int32", false, "The cluster's metadata level."),
   TYPED_PARTS("", false, "For a typed topic: `key`, `value` or `key,value`, the parts of a record that must have a "
       + "registered schema."),
+  KEY_FORMAT("", false, "`text` or `json`: the topic's `key.format`, or `json` if its keys are typed."),
   CONSUMER_WARNING("", false, "A part of the request has no effect or matches nothing yet, or the session expired."),
   OFFSET_RESET("", false, "The positions that were outside their logs and that this poll has reset, such as "
       + "`orders-0;from=2;to=10`, separated by commas."),

@@ -23,6 +23,7 @@ import io.ottla.broker.http.api.docs.ErrorResponse;
 import io.ottla.broker.http.api.docs.ResponseHeader;
 import io.ottla.broker.http.api.records.read.DecodeParameter;
 import io.ottla.broker.http.api.records.read.ReadParameters;
+import io.ottla.broker.http.api.records.read.RecordFormat;
 import io.ottla.broker.http.api.records.read.RecordsController;
 import io.ottla.broker.http.api.records.read.RecordsJson;
 import io.ottla.broker.records.RecordGateway;
@@ -140,7 +141,8 @@ public final class ConsumerRecordsController {
       poll.expectTruncation(decoding::appliesTo);
       List<TopicRecords> found = read(poll, memory, response);
       DecodedPage page = decoding.page(pageBytes, memory);
-      RecordsJson json = RecordsJson.of(found, format, page, memory);
+      RecordFormat shown = RecordFormat.of(request, format, decodings);
+      RecordsJson json = RecordsJson.of(found, shown, page, memory);
       String problem = json.problem();
       if (problem != null && json.shown() == 0) {
         throw undecodable(problem, found.getFirst());
@@ -152,7 +154,7 @@ public final class ConsumerRecordsController {
       }
       if (!poll.deliver(json.shown())) {
         page.repeat();
-        json = RecordsJson.of(poll.deliverable(), format, page, memory);
+        json = RecordsJson.of(poll.deliverable(), shown, page, memory);
       }
       response.setHeader("Group-Generation", Long.toString(poll.epoch()));
       response.setHeader("Poll-Id", Long.toHexString(poll.receiptId()));

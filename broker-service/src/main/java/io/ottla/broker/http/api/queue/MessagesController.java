@@ -15,6 +15,7 @@ import io.ottla.broker.http.api.docs.QueueTopic;
 import io.ottla.broker.http.api.docs.RecordSchemas;
 import io.ottla.broker.http.api.docs.RecordShapes.Required;
 import io.ottla.broker.http.api.records.read.DecodeParameter;
+import io.ottla.broker.http.api.records.read.RecordFormat;
 import io.ottla.broker.queue.AuthorizedQueues;
 import io.ottla.broker.queue.ReceiveCommand;
 import io.ottla.broker.queue.core.Lease;
@@ -168,7 +169,8 @@ public final class MessagesController {
     List<Message> messages = queues.receive(found, command, memory);
     MessagesJson json;
     try {
-      json = new MessagesJson(found, messages, format, decoding.page(command.maxBytes(), memory), memory);
+      json = new MessagesJson(found, messages, RecordFormat.of(request, format, decodings),
+          decoding.page(command.maxBytes(), memory), memory);
       List<Lease> excess = messages.subList(json.count(), messages.size()).stream().map(Message::lease).toList();
       if (!excess.isEmpty()) { // the coordinator knows only the stored size of the records
         queues.settle(found, excess, Settlement.RETURN);

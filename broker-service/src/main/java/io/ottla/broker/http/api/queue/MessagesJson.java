@@ -1,10 +1,10 @@
 package io.ottla.broker.http.api.queue;
 
-import io.ottla.broker.http.api.EmbeddedFormat;
 import io.ottla.broker.http.api.JsonBytes;
 import io.ottla.broker.http.api.MediaTypes;
 import io.ottla.broker.http.api.MinimumDataRate;
 import io.ottla.broker.http.api.records.read.PartitionJson;
+import io.ottla.broker.http.api.records.read.RecordFormat;
 import io.ottla.broker.queue.AuthorizedQueues;
 import io.ottla.broker.queue.core.Message;
 import io.ottla.broker.records.decode.DecodedPage;
@@ -41,7 +41,7 @@ final class MessagesJson {
    *
    * @param memory holds the records, and is charged with their packed copies
    */
-  MessagesJson(AuthorizedQueues.Found found, List<Message> messages, EmbeddedFormat format, DecodedPage page,
+  MessagesJson(AuthorizedQueues.Found found, List<Message> messages, RecordFormat format, DecodedPage page,
       HeldMemory memory) {
     int count = 0;
     for (int from = 0, to; from == count && from < messages.size(); from = to) {
@@ -67,11 +67,11 @@ final class MessagesJson {
   }
 
   private void add(String topic, int partition, PackedRecords records, @Nullable List<DecodedRecord> decoded,
-      EmbeddedFormat format) {
+      RecordFormat format) {
     for (int at = 0; at < records.size();) {
       PartitionJson json = range(topic, partition, records, decoded, at, records.size(), format);
       if (json.shown() == 0) {
-        json = range(topic, partition, records, decoded, at, at + 1, EmbeddedFormat.AUTO);
+        json = range(topic, partition, records, decoded, at, at + 1, format.auto());
       }
       runs.add(new Run(json, json.shown()));
       length += json.length();
@@ -80,7 +80,7 @@ final class MessagesJson {
   }
 
   private static PartitionJson range(String topic, int partition, PackedRecords records,
-      @Nullable List<DecodedRecord> decoded, int from, int to, EmbeddedFormat format) {
+      @Nullable List<DecodedRecord> decoded, int from, int to, RecordFormat format) {
     return PartitionJson.forProcessing(topic, new PartitionRecords(partition, records.subList(from, to)), format,
         decoded == null ? null : decoded.subList(from, to));
   }

@@ -32,6 +32,7 @@ import io.ottla.common.metadata.TopicName;
 import jakarta.servlet.http.HttpServletRequest;
 import jakarta.servlet.http.HttpServletResponse;
 import java.io.IOException;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
@@ -54,6 +55,7 @@ final class AtomicWriteBody implements AtomicFields {
   private static final int ENTRY_BYTES = 512;
   /** The heap size of a record's entries in the lists of topics and partitions, and in the response. */
   private static final int RECORD_BYTES = 128;
+  private static final Duration CATCH_UP_TIMEOUT = Duration.ofSeconds(3);
 
   private final BrokerView cluster;
   private final int maxOffsets;
@@ -62,6 +64,7 @@ final class AtomicWriteBody implements AtomicFields {
   private final Map<String, String> names = new HashMap<>();
   private final List<String> topics = new ArrayList<>();
   private @Nullable String topic;
+  private boolean caughtUp;
   private AtomicWriteCommand.@Nullable Commit commit;
 
   private AtomicWriteBody(BrokerView cluster, int maxOffsets, HeldMemory memory) {
@@ -111,8 +114,24 @@ final class AtomicWriteBody implements AtomicFields {
       throw AtomicWriteCommand.tooManyPartitions();
     }
     requireTopicName(name);
+    // The topic's key format determines how its records are parsed, and another broker may just have created it.
+    if (!caughtUp && cluster.image().topic(name).isEmpty()) {
+      catchUp();
+    }
     memory.add(ENTRY_BYTES + name.length());
     return name;
+  }
+
+  private void catchUp() {
+    try {
+      caughtUp = cluster.catchUp(CATCH_UP_TIMEOUT);
+    } catch (InterruptedException e) {
+      Thread.currentThread().interrupt();
+    }
+    if (!caughtUp) {
+      throw ErrorCode.CONTROLLER_NOT_AVAILABLE
+          .exception("This broker's metadata may be out of date, and no controller responds. Retry the request.");
+    }
   }
 
   private static void requireTopicName(String name) {

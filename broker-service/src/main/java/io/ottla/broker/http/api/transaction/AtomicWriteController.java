@@ -74,8 +74,9 @@ public final class AtomicWriteController {
       description = "The milliseconds after which the transaction is aborted.",
       schema = @Schema(implementation = Integer.class, minimum = "1"))
   @Parameter(name = "text_keys", in = ParameterIn.QUERY,
-      description = "If true, a string key in the JSON format is stored without its quotes, as in the text format.",
-      schema = @Schema(implementation = Boolean.class, defaultValue = "false"))
+      description = "Whether a string key in the JSON format is stored without its quotes. With `application/json`, "
+          + "the default follows the topic's `key.format`. Otherwise it is false.",
+      schema = @Schema(implementation = Boolean.class))
   @SchemaParameters
   @RequestBody(required = true, content = {
       @Content(mediaType = MediaTypes.JSON, schema = @Schema(implementation = AtomicWriteRequest.class), examples = {

@@ -3,6 +3,7 @@ package io.ottla.broker.records.decode;
 import io.ottla.broker.registry.RegisteredSchemas;
 import io.ottla.broker.registry.RegistryAccess;
 import io.ottla.broker.runtime.BrokerView;
+import io.ottla.common.metadata.TopicKeys;
 import io.ottla.common.security.Caller;
 import java.util.function.BiPredicate;
 import org.jspecify.annotations.Nullable;
@@ -18,6 +19,11 @@ public final class Decodings {
     this.view = view;
     this.schemas = schemas;
     this.mayRead = mayRead;
+  }
+
+  /** Returns whether the stored keys of a topic are text. */
+  public boolean hasTextKeys(String topic) {
+    return TopicKeys.areText(view.image(), topic);
   }
 
   /** @param reader the principal whose ACLs apply, or null for a subscription without an owner */

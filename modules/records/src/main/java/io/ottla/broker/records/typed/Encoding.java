@@ -22,6 +22,8 @@ public record Encoding(Input input, @Nullable SchemaChoice choice, @Nullable Str
     BYTES,
     /** A key in UTF-8. It is encoded as a JSON string, or as JSON text if the schema does not accept the string. */
     TEXT,
+    /** A key that the client sent as a JSON string, in UTF-8 and without quotes. It is encoded as that string. */
+    STRING,
     /** JSON in the plain mapping. */
     JSON,
     /** JSON in the mapping of Confluent's REST Proxy. */

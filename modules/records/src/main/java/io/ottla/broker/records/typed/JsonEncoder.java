@@ -9,6 +9,7 @@ import io.ottla.broker.registry.format.WireFormat;
 import io.ottla.common.error.ErrorCode;
 import io.ottla.common.error.OttlaException;
 import io.ottla.common.memory.HeldMemory;
+import io.ottla.formats.json.JsonKey;
 import java.io.ByteArrayOutputStream;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
@@ -52,6 +53,8 @@ public final class JsonEncoder {
   private byte[] encode(SelectedSchema selected, Encoding.Input input, ByteBuffer data, JsonMapping plain) {
     if (input == Encoding.Input.TEXT) {
       writeText(selected, data, plain);
+    } else if (input == Encoding.Input.STRING) {
+      writeString(selected, data, plain);
     } else {
       write(selected, data, input == Encoding.Input.PROXY_JSON ? JsonMapping.PROXY : plain);
     }
@@ -102,6 +105,18 @@ public final class JsonEncoder {
         // This comes last so that a key such as 1234 keeps its bytes in a union of int, string and bytes.
         write(selected, quoted(text), plain);
       }
+    } finally {
+      memory.add(-quoting);
+    }
+  }
+
+  /** Quotes the text in the canonical form, so that the key has the same bytes as with {@code key.format=json}. */
+  private void writeString(SelectedSchema selected, ByteBuffer text, JsonMapping plain) {
+    long quoting = (long) QUOTING_FACTOR * text.remaining();
+    hold(quoting);
+    try {
+      write(selected, ByteBuffer.wrap(JsonKey.ofString(StandardCharsets.UTF_8.decode(text.duplicate()).toString())),
+          plain);
     } finally {
       memory.add(-quoting);
     }

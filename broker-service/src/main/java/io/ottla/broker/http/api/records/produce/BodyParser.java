@@ -12,6 +12,7 @@ import io.ottla.common.config.NodeConfig.HttpLimits;
 import io.ottla.common.error.ErrorCode;
 import io.ottla.common.error.OttlaException;
 import io.ottla.common.memory.HeldMemory;
+import io.ottla.common.metadata.TopicKeys;
 import io.ottla.common.metadata.settings.RecordPart;
 import io.ottla.common.record.Header;
 import io.ottla.common.record.ObjectSize;
@@ -45,6 +46,7 @@ final class BodyParser {
   private final @Nullable KeyField keyField;
   private final boolean structuredEvents;
   private final Input keyInput;
+  private final RecordInputs inputs = new RecordInputs();
   private final ProducerRecords records = new ProducerRecords(1);
   private final ProducerRecords.Bytes key = new ProducerRecords.Bytes();
   private final ProducerRecords.Bytes value = new ProducerRecords.Bytes();
@@ -54,8 +56,11 @@ final class BodyParser {
   /** The records of the valid lines, of which there may be none, and the positions of all lines. */
   record ValidLines(ProducerRecords records, SourceLines source) {}
 
-  /** @param partition the partition in the path, or null */
-  BodyParser(HttpServletRequest request, @Nullable Integer partition, boolean textKeys, HttpLimits limits,
+  /**
+   * @param partition the partition in the path, or null
+   * @param textKeys the query parameter {@code text_keys}, or null
+   */
+  BodyParser(HttpServletRequest request, @Nullable Integer partition, @Nullable Boolean textKeys, HttpLimits limits,
       RecordDelays delays) {
     this.request = request;
     this.limits = limits;
@@ -65,8 +70,10 @@ final class BodyParser {
     format = BodyFormat.of(request.getContentType(), QueryParameters.text(request, "split"), fields.isBinaryEvent());
     structuredEvents = !fields.isBinaryEvent() && format.hasStructuredEvents();
     String keyPath = QueryParameters.text(request, "key_field");
-    keyField = keyPath == null ? null : new KeyField(keyPath, textKeys);
-    keyInput = keyField != null && !textKeys ? Input.JSON : fields.hasBinaryKey() ? Input.BYTES : Input.TEXT;
+    keyField = keyPath == null ? null : new KeyField(keyPath,
+        textKeys != null ? textKeys : TopicKeys.areStoredAsText(delays.cluster().image(), delays.topic()));
+    keyInput = keyField != null && !Boolean.TRUE.equals(textKeys) ? Input.JSON
+        : fields.hasBinaryKey() ? Input.BYTES : Input.TEXT;
     if (keyField != null && (fields.key() != null || fields.isTombstone())) {
       throw ErrorCode.INVALID_REQUEST.exception("Query parameter 'key_field' cannot be combined with the headers "
           + "Record-Key, Record-Key-Base64 or Record-Tombstone.");
@@ -123,7 +130,7 @@ final class BodyParser {
   }
 
   RecordEncodings encodings(SchemaOptions options) {
-    return options.forAll(options.encoding(RecordPart.KEY, keyInput),
+    return inputs.encodings(options, options.encoding(RecordPart.KEY, keyInput),
         options.encoding(RecordPart.VALUE, format.valueInput()));
   }
 
@@ -276,6 +283,9 @@ final class BodyParser {
       return fields.key();
     }
     found = keyField == null ? found : keyField.of(json, lines - 1);
+    if (keyField != null && keyField.isUnquoted()) {
+      inputs.setStringKey(records.size());
+    }
     memory.add(found == null ? 0 : KEY_ARRAY_BYTES + found.length);
     return found;
   }

@@ -27,8 +27,9 @@ import java.lang.annotation.RetentionPolicy;
     @Parameter(name = "key_field", in = ParameterIn.QUERY, schema = @Schema(implementation = String.class),
         description = "The field of each JSON value that is the record's key, such as `customer.id`."),
     @Parameter(name = "text_keys", in = ParameterIn.QUERY,
-        description = "If true, a string in `key_field` is stored without its quotes, as in `Record-Key`.",
-        schema = @Schema(implementation = Boolean.class, defaultValue = "false")),
+        description = "Whether a string in `key_field` is stored without its quotes. The default follows the topic's "
+            + "`key.format`.",
+        schema = @Schema(implementation = Boolean.class)),
     @Parameter(name = "acks", in = ParameterIn.QUERY,
         description = "Wait for `all` in-sync replicas, only for the leader (`1`), or not at all (`0`).",
         schema = @Schema(implementation = String.class, allowableValues = {"all", "1", "0"}, defaultValue = "all")),

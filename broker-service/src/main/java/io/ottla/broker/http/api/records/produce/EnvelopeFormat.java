@@ -13,6 +13,8 @@ import io.ottla.broker.records.typed.RecordEncodings;
 import io.ottla.broker.records.typed.SchemaChoice;
 import io.ottla.common.error.ErrorCode;
 import io.ottla.common.memory.HeldMemory;
+import io.ottla.common.metadata.MetadataImage;
+import io.ottla.common.metadata.TopicKeys;
 import io.ottla.common.metadata.registry.RegistryLimits;
 import io.ottla.common.metadata.registry.SchemaType;
 import io.ottla.common.metadata.settings.RecordPart;
@@ -34,26 +36,36 @@ public final class EnvelopeFormat {
   private final EmbeddedFormat embedded;
   /** Null in the formats without schemas. */
   private final @Nullable SchemaType type;
+  /** Whether the media type is {@code application/json}, and not that of a REST proxy. */
+  private final boolean own;
+  private final RecordInputs inputs = new RecordInputs();
   /** The parts whose bytes or text are JSON, although the format is not. */
   private List<RecordPart> jsonParts = List.of();
   private @Nullable SchemaChoice keySchema;
   private @Nullable SchemaChoice valueSchema;
 
   EnvelopeFormat(EmbeddedFormat embedded, @Nullable SchemaType type) {
+    this(embedded, type, false);
+  }
+
+  EnvelopeFormat(EmbeddedFormat embedded, @Nullable SchemaType type, boolean own) {
+    this.own = own;
     this.embedded = embedded;
     this.type = type;
   }
 
   /** @throws io.ottla.common.error.OttlaException UNSUPPORTED_V2_MEDIA_TYPE */
   public static EnvelopeFormat of(HttpServletRequest request) {
-    SchemaType type = switch (MediaTypes.essence(request.getContentType())) {
+    String essence = MediaTypes.essence(request.getContentType());
+    SchemaType type = switch (essence) {
       case AVRO -> SchemaType.AVRO;
       case PROTOBUF -> SchemaType.PROTOBUF;
       case JSON_SCHEMA -> SchemaType.JSON;
       default -> null;
     };
     return new EnvelopeFormat(
-        type != null ? EmbeddedFormat.JSON : EmbeddedFormat.ofContentType(request.getContentType()), type);
+        type != null ? EmbeddedFormat.JSON : EmbeddedFormat.ofContentType(request.getContentType()), type,
+        essence.equals(MediaTypes.JSON));
   }
 
   /** Applies the query parameter {@code encode}, and returns this format. */
@@ -79,9 +91,22 @@ public final class EnvelopeFormat {
     return embedded;
   }
 
-  /** Returns whether a key is parsed as text if it is a string. A schema gives the same bytes either way. */
-  boolean hasTextKeys(boolean requested) {
-    return requested && type == null;
+  /**
+   * Returns whether a key is parsed as text if it is a string. A schema gives the same bytes either way.
+   *
+   * @param requested the query parameter {@code text_keys}, or null
+   */
+  boolean hasTextKeys(@Nullable Boolean requested, MetadataImage image, String topic) {
+    return type == null && (requested != null ? requested : own && TopicKeys.areStoredAsText(image, topic));
+  }
+
+  /** Returns whether a record may have the fields that a read in the auto or the binary format returns. */
+  boolean acceptsReadRecords() {
+    return own || embedded == EmbeddedFormat.BINARY;
+  }
+
+  RecordInputs inputs() {
+    return inputs;
   }
 
   /** Reads one of the fields {@code key_schema}, {@code key_schema_id} and their counterparts for values. */
@@ -128,16 +153,16 @@ public final class EnvelopeFormat {
    *
    * @throws io.ottla.common.error.OttlaException KEY_SCHEMA_MISSING or VALUE_SCHEMA_MISSING
    */
-  public RecordEncodings encodings(List<ProducerRecord> records, SchemaOptions options, boolean textKeys) {
+  public RecordEncodings encodings(List<ProducerRecord> records, SchemaOptions options, @Nullable Boolean textKeys) {
     if (type != null) {
       return options.forAll(withSchema(type, RecordPart.KEY, keySchema, records, options),
           withSchema(type, RecordPart.VALUE, valueSchema, records, options));
     }
     boolean json = embedded == EmbeddedFormat.JSON;
-    Input key = jsonParts.contains(RecordPart.KEY) || (json && !textKeys) ? Input.JSON
+    Input key = jsonParts.contains(RecordPart.KEY) || (json && !Boolean.TRUE.equals(textKeys)) ? Input.JSON
         : embedded == EmbeddedFormat.BINARY ? Input.BYTES : Input.TEXT;
     Input value = json || jsonParts.contains(RecordPart.VALUE) ? Input.JSON : Input.BYTES;
-    return options.forAll(options.encoding(RecordPart.KEY, key), options.encoding(RecordPart.VALUE, value));
+    return inputs.encodings(options, options.encoding(RecordPart.KEY, key), options.encoding(RecordPart.VALUE, value));
   }
 
   private static Encoding withSchema(SchemaType type, RecordPart part, @Nullable SchemaChoice inBody,

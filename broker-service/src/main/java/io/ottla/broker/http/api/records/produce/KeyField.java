@@ -1,12 +1,8 @@
 package io.ottla.broker.http.api.records.produce;
 
-import com.fasterxml.jackson.core.JsonParser;
-import com.fasterxml.jackson.core.JsonToken;
 import io.ottla.common.error.ErrorCode;
 import io.ottla.formats.json.FieldPath;
 import io.ottla.formats.json.JsonKey;
-import io.ottla.formats.json.Utf8;
-import java.io.IOException;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
@@ -18,6 +14,7 @@ final class KeyField {
   private final FieldPath path;
   private final boolean textKeys;
   private FieldPath.@Nullable Match match;
+  private boolean unquoted;
 
   /**
    * @param dotted the names that lead to the field, separated by dots
@@ -38,16 +35,19 @@ final class KeyField {
    * @param index the record's position in the request, for the error if the value has no such field
    */
   byte @Nullable [] of(JsonSlice value, int index) {
-    value.readValue(json -> match = path.find(json, this::bytes));
+    value.readValue(json -> match = path.find(json, JsonKey::read));
     if (match == null) {
       throw JsonSlice.error(ErrorCode.INCOMPLETE_REQUEST, "Record " + index + " (line " + value.line()
           + ") has no field " + path.dotted() + ", which 'key_field' names.", value.line());
     }
-    return match.key();
+    byte[] json = match.key();
+    byte[] text = textKeys && json != null ? JsonKey.text(json, 0, json.length) : null;
+    unquoted = text != null;
+    return unquoted ? text : json;
   }
 
-  private byte[] bytes(JsonParser json) throws IOException {
-    byte[] text = textKeys && json.currentToken() == JsonToken.VALUE_STRING ? Utf8.encode(json.getText()) : null;
-    return text == null ? JsonKey.read(json) : text;
+  /** Returns whether the last key was a string that has lost its quotes. */
+  boolean isUnquoted() {
+    return unquoted;
   }
 }

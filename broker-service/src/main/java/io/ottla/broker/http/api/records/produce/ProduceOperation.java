@@ -26,8 +26,9 @@ import java.lang.annotation.RetentionPolicy;
         description = "If true, the broker accepts the records and returns 204 without results.",
         schema = @Schema(implementation = Boolean.class, defaultValue = "false")),
     @Parameter(name = "text_keys", in = ParameterIn.QUERY,
-        description = "If true, a string key in the JSON format is stored without its quotes, as in the text format.",
-        schema = @Schema(implementation = Boolean.class, defaultValue = "false")),
+        description = "Whether a string key in the JSON format is stored without its quotes. With `application/json`, "
+            + "the default follows the topic's `key.format`. Otherwise it is false.",
+        schema = @Schema(implementation = Boolean.class)),
     @Parameter(name = "encode", in = ParameterIn.QUERY,
         description = "In the binary and text formats: the parts that hold JSON, which a schema encodes.",
         schema = @Schema(implementation = String.class, allowableValues = {"key", "value", "key,value"}))})

@@ -13,14 +13,14 @@ import org.jspecify.annotations.Nullable;
  * The query parameters that all produce endpoints under {@code /topics} share.
  *
  * @param async whether a successful request returns 204 without results
- * @param textKeys whether a JSON string that is a key is stored without its quotes
+ * @param textKeys whether a JSON string that is a key is stored without its quotes, or null to follow the topic
  */
-public record ProduceParameters(boolean async, Acks acks, int timeoutMs, boolean textKeys) {
+public record ProduceParameters(boolean async, Acks acks, int timeoutMs, @Nullable Boolean textKeys) {
   public static ProduceParameters of(HttpServletRequest request, HttpLimits limits) {
     boolean async = QueryParameters.flag(request, "async", false);
     return new ProduceParameters(async, async ? Acks.NONE : acks(QueryParameters.text(request, "acks")),
         QueryParameters.number(request, "timeout", limits.produceTimeoutMs(), 1, limits.produceTimeoutMs()),
-        QueryParameters.flag(request, "text_keys", false));
+        QueryParameters.text(request, "text_keys") == null ? null : QueryParameters.flag(request, "text_keys", false));
   }
 
   /** Parses the partition in the path, and rejects it if the topic exists and has no such partition. */

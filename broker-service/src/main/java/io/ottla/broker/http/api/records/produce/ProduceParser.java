@@ -10,16 +10,18 @@ import io.ottla.broker.records.produce.ProducerRecords;
 import io.ottla.common.error.ErrorCode;
 import io.ottla.common.error.OttlaException;
 import io.ottla.common.memory.HeldMemory;
+import io.ottla.common.metadata.settings.RecordPart;
 import io.ottla.common.record.Header;
 import io.ottla.common.record.ObjectSize;
 import io.ottla.formats.Timestamps;
-import io.ottla.formats.json.JsonKey;
+import io.ottla.formats.json.StoredAs;
 import io.ottla.formats.json.Utf8;
 import io.ottla.formats.text.ByteScan;
 import java.io.IOException;
 import java.math.BigDecimal;
 import java.util.Base64;
 import java.util.List;
+import java.util.Set;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -32,11 +34,14 @@ public final class ProduceParser {
   private static final int USUAL_RECORD_BYTES = 128;
   /** Caps the initial capacity of the record list, so that it is small enough to leave out of the memory budget. */
   private static final int FIRST_RECORDS = 128;
+  /** The fields of a read record that do not affect the record that is produced from it. */
+  private static final Set<String> IGNORED_FIELDS = Set.of("topic", "offset", "key_decode_error", "value_decode_error",
+      "key_decoded", "value_decoded", "id", "event", "receipt", "delivery_count", "lease_expires_at");
 
   private final byte[] body;
   private final EnvelopeFormat envelope;
   private final EmbeddedFormat format;
-  private final boolean textKeys;
+  private final @Nullable Boolean requestedTextKeys;
   private final @Nullable Integer urlPartition;
   private final boolean allowsRepeatedPartition;
   private final int maxRecords;
@@ -45,9 +50,15 @@ public final class ProduceParser {
   private final HeldMemory memory;
   private final ProducerRecords.Bytes key = new ProducerRecords.Bytes();
   private final ProducerRecords.Bytes value = new ProducerRecords.Bytes();
+  private final JsonPart jsonKey;
+  private final JsonPart jsonValue;
   private int index;
+  /** The topic to which {@code textKeys} applies. */
+  private @Nullable String keyTopic;
+  private boolean textKeys;
 
-  private ProduceParser(byte[] body, EnvelopeFormat envelope, boolean textKeys, @Nullable Integer urlPartition,
+  private ProduceParser(byte[] body, EnvelopeFormat envelope, @Nullable Boolean textKeys,
+      @Nullable Integer urlPartition,
       boolean allowsRepeatedPartition, int maxRecords, Supplier<RecordDelays> delays, @Nullable AtomicFields atomic,
       HeldMemory memory) {
     this.atomic = atomic;
@@ -55,11 +66,13 @@ public final class ProduceParser {
     this.body = body;
     this.envelope = envelope;
     this.format = envelope.embedded();
-    this.textKeys = envelope.hasTextKeys(textKeys);
+    this.requestedTextKeys = textKeys;
     this.urlPartition = urlPartition;
     this.maxRecords = maxRecords;
     this.delays = delays;
     this.memory = memory;
+    jsonKey = new JsonPart(RecordPart.KEY, body, envelope.inputs(), memory, this::error);
+    jsonValue = new JsonPart(RecordPart.VALUE, body, envelope.inputs(), memory, this::error);
   }
 
   /**
@@ -67,13 +80,13 @@ public final class ProduceParser {
    *
    * @param body the request body; it is modified, and the records point into it
    * @param format receives the fields that select schemas
-   * @param textKeys whether a string key in the JSON format is stored without its quotes
+   * @param textKeys the query parameter {@code text_keys}, or null
    * @param urlPartition the partition in the path, which the records must not contradict
    * @param allowsRepeatedPartition whether the records may also specify the partition that is in the path
    * @param memory the request's memory, which is charged for the records but not for the body
    * @throws OttlaException if the body is invalid or too large, or BUSY if the memory is not available now
    */
-  static List<ProducerRecord> parse(byte[] body, EnvelopeFormat format, boolean textKeys,
+  static List<ProducerRecord> parse(byte[] body, EnvelopeFormat format, @Nullable Boolean textKeys,
       @Nullable Integer urlPartition, boolean allowsRepeatedPartition, int maxRecords, RecordDelays delays,
       HeldMemory memory) {
     return new ProduceParser(body, format, textKeys, urlPartition, allowsRepeatedPartition, maxRecords, () -> delays,
@@ -81,7 +94,8 @@ public final class ProduceParser {
   }
 
   /** Like {@link #parse}, for an atomic write, which needs no records if it commits offsets. */
-  public static List<ProducerRecord> parseAtomic(byte[] body, EnvelopeFormat format, boolean textKeys, int maxRecords,
+  public static List<ProducerRecord> parseAtomic(byte[] body, EnvelopeFormat format, @Nullable Boolean textKeys,
+      int maxRecords,
       AtomicFields atomic, HeldMemory memory) {
     return new ProduceParser(body, format, textKeys, null, true, maxRecords, atomic::endRecord, atomic, memory).parse();
   }
@@ -162,41 +176,59 @@ public final class ProduceParser {
     Long deliverAtMs = null;
     key.set(null);
     value.set(null);
+    jsonKey.reset();
+    jsonValue.reset();
     List<Header> headers = List.of();
     boolean hasPayload = false;
+    boolean wasRead = false;
+    String onlyIfRead = null;
     String unknown = null;
     for (String name = json.nextFieldName(); name != null; name = json.nextFieldName()) {
       JsonToken token = json.nextToken();
       switch (name) {
         case "value" -> {
-          value(json, token);
+          part(json, token, RecordPart.VALUE);
           hasPayload = true;
         }
         case "key" -> {
-          key(json, token);
+          part(json, token, RecordPart.KEY);
           hasPayload = true;
         }
+        case "key_encoding" -> unknown = encoding(json, jsonKey) ? unknown : name;
+        case "value_encoding" -> unknown = encoding(json, jsonValue) ? unknown : name;
         case "partition" -> partition = partition(json, token);
-        case "timestamp" -> timestamp = timestamp(json, token, name);
+        case "timestamp" -> timestamp =
+            wasRead && token == JsonToken.VALUE_NUMBER_INT ? storedTimestamp(json) : timestamp(json, token, name);
         case "delay_ms" -> delayMs = delay(json, token);
         case "deliver_at" -> deliverAtMs = timestamp(json, token, name);
         case "headers" -> headers = new HeaderFields(json, this::malformed).read(token);
         default -> {
           if (atomic != null && name.equals("topic")) {
             atomic.readTopic(json);
-          } else {
+          } else if (!fieldOfRead(json, name)) {
             unknown = name;
-            json.skipChildren();
+          } else if (name.equals("offset")) {
+            wasRead = true;
+          } else {
+            onlyIfRead = name;
           }
         }
       }
     }
+    // Without an offset, a field such as 'topic' is more likely an instruction than a remainder of a read.
+    unknown = unknown == null && !wasRead ? onlyIfRead : unknown;
+    unknown = unknown == null && wasRead && !hasPayload ? "offset" : unknown;
     if (unknown != null) {
       throw hasPayload
           ? malformed("Unknown field '" + unknown + "'")
           : ErrorCode.INCOMPLETE_REQUEST.exception(inRecord("Neither 'key' nor 'value'"));
     }
-    Header delay = delays.get().header(delayMs, deliverAtMs);
+    RecordDelays target = delays.get();
+    if (format == EmbeddedFormat.JSON) {
+      jsonKey.convert(index, jsonKey.isString() && hasTextKeys(target), wasRead, key);
+      jsonValue.convert(index, false, wasRead, value);
+    }
+    Header delay = target.header(delayMs, deliverAtMs);
     if (delay != null) {
       headers = Stream.concat(headers.stream(), Stream.of(delay)).toList();
     }
@@ -206,41 +238,45 @@ public final class ProduceParser {
         key, value, headers);
   }
 
-  private void value(JsonParser json, JsonToken token) throws IOException {
-    if (format == EmbeddedFormat.JSON && token != JsonToken.VALUE_NULL) {
-      int from = start(json);
-      JsonInput.skipValue(json);
-      json.finishToken();
-      value.set(body, from, CompactJson.compactInPlace(body, from));
+  private void part(JsonParser json, JsonToken token, RecordPart part) throws IOException {
+    boolean isKey = part == RecordPart.KEY;
+    if (format == EmbeddedFormat.JSON) {
+      (isKey ? jsonKey : jsonValue).read(json);
     } else {
-      textOrBinary(json, token, format, "value", value);
+      textOrBinary(json, token, format, part.label(), isKey ? key : value);
     }
   }
 
-  /**
-   * Parses a record's key. A JSON key is canonicalized, so that equal JSON values are the same key however they are
-   * written. A record's value, in contrast, is stored as the client wrote it.
-   */
-  private void key(JsonParser json, JsonToken token) throws IOException {
-    if (format != EmbeddedFormat.JSON || token == JsonToken.VALUE_NULL) {
-      textOrBinary(json, token, format, "key", key);
-    } else if (textKeys && token == JsonToken.VALUE_STRING) {
-      textOrBinary(json, token, EmbeddedFormat.TEXT, "key", key);
-    } else {
-      jsonKey(json, token);
+  /** Reads {@code key_encoding} or {@code value_encoding}, and returns whether the format permits it. */
+  private boolean encoding(JsonParser json, JsonPart part) throws IOException {
+    if (!envelope.acceptsReadRecords()) {
+      json.skipChildren();
+      return false;
     }
+    return part.readEncoding(json) != StoredAs.TEXT || format == EmbeddedFormat.JSON;
   }
 
-  private void jsonKey(JsonParser json, JsonToken token) throws IOException {
-    int from = start(json);
-    int to = token == JsonToken.VALUE_STRING ? end(json) : from;
-    if (to > from && JsonKey.isAsWritten(body, from, to)) {
-      key.set(body, from, to);
-    } else {
-      byte[] canonical = JsonKey.read(json); // may be longer than the key's text in the body
-      memory.add(canonical.length);
-      key.set(canonical);
+  /** Consumes any other field, and returns whether a read, a tail, a search or a queue adds it to a record. */
+  private boolean fieldOfRead(JsonParser json, String name) throws IOException {
+    boolean known = envelope.acceptsReadRecords();
+    switch (known ? name : "") {
+      case "key_schema_id" -> jsonKey.readSchemaId(json);
+      case "value_schema_id" -> jsonValue.readSchemaId(json);
+      case "key_message" -> jsonKey.readMessage(json);
+      case "value_message" -> jsonValue.readMessage(json);
+      default -> known = known && IGNORED_FIELDS.contains(name);
     }
+    json.skipChildren();
+    return known;
+  }
+
+  @SuppressWarnings("ReferenceEquality") // the records of a topic share its name
+  private boolean hasTextKeys(RecordDelays target) {
+    if (target.topic() != keyTopic) {
+      keyTopic = target.topic();
+      textKeys = envelope.hasTextKeys(requestedTextKeys, target.cluster().image(), keyTopic);
+    }
+    return textKeys;
   }
 
   private void textOrBinary(JsonParser json, JsonToken token, EmbeddedFormat as, String what,
@@ -262,7 +298,7 @@ public final class ProduceParser {
   }
 
   /** Returns the index of the current value in the body. Avoids the parser's location API, which allocates. */
-  private static int start(JsonParser json) {
+  static int start(JsonParser json) {
     return (int) ((ParserBase) json).getTokenCharacterOffset() - 1;
   }
 
@@ -343,6 +379,12 @@ public final class ProduceParser {
     throw malformed("'" + field + "' must be milliseconds since 1970");
   }
 
+  /** Parses the timestamp of a read record, which need not be plausible. A record without a timestamp has -1. */
+  private static @Nullable Long storedTimestamp(JsonParser json) throws IOException {
+    long timestamp = json.getLongValue();
+    return timestamp < 0 ? null : timestamp;
+  }
+
   /** Parses a number. It may be quoted or end in ".0", because data frames and spreadsheets write integers that way. */
   private static BigDecimal number(JsonParser json, JsonToken token) throws IOException {
     if (token.isNumeric() || token == JsonToken.VALUE_STRING) {
@@ -352,7 +394,11 @@ public final class ProduceParser {
   }
 
   private OttlaException malformed(String what) {
-    return ErrorCode.MALFORMED_BODY.exception(inRecord(what));
+    return error(ErrorCode.MALFORMED_BODY, what);
+  }
+
+  private OttlaException error(ErrorCode code, String what) {
+    return code.exception(inRecord(what));
   }
 
   private String inRecord(String what) {

@@ -28,6 +28,7 @@ public final class PartitionJson {
   private static final byte[] TIMESTAMP = JsonBytes.ascii(",\"timestamp\":");
   private static final byte[] HEADERS = JsonBytes.ascii(",\"headers\":[");
   private static final byte[] HEADER_KEY = JsonBytes.ascii("{\"key\":");
+  private static final String BASE64_DECLARED = ",\"key_encoding\":\"base64\",\"value_encoding\":\"base64\"";
   private static final int NULL_LENGTH = "null".length();
 
   private final PackedRecords records;
@@ -38,6 +39,8 @@ public final class PartitionJson {
   /** The encoding (JSON, text or base64) chosen for each key and value. Empty if the format has only one. */
   private final StoredAs[] forms;
   private final boolean exactValues;
+  /** Whether a key is a string, which has an encoding only if it is base64. */
+  private final boolean stringKeys;
   /** The results for the leading records that belong to the page, or null if no record is decoded. */
   private final @Nullable List<DecodedRecord> decoded;
   private int shown;
@@ -45,21 +48,25 @@ public final class PartitionJson {
   private @Nullable String problem;
 
   /** @param decoded the result of {@link io.ottla.broker.records.decode.DecodedPage#add} */
-  public PartitionJson(String topic, PartitionRecords part, EmbeddedFormat format,
+  public PartitionJson(String topic, PartitionRecords part, RecordFormat format,
       @Nullable List<DecodedRecord> decoded) {
     this(topic, part, format, decoded, true);
   }
 
-  private PartitionJson(String topic, PartitionRecords part, EmbeddedFormat format,
+  private PartitionJson(String topic, PartitionRecords part, RecordFormat format,
       @Nullable List<DecodedRecord> decoded, boolean exactValues) {
     this.decoded = decoded;
     this.exactValues = exactValues;
     this.records = part.records();
-    this.format = format;
+    this.format = format.embedded();
+    this.stringKeys = format.hasStringKeys(topic);
     this.opening = new JsonBytes(0).raw(TOPIC).string(topic).raw(KEY).toString().getBytes(StandardCharsets.UTF_8);
-    this.beforeOffset = JsonBytes.ascii(",\"partition\":" + part.partition() + ",\"offset\":");
+    this.beforeOffset = JsonBytes
+        .ascii(
+            (format.declaresBase64() ? BASE64_DECLARED : "") + ",\"partition\":" + part.partition() + ",\"offset\":");
     int count = decoded == null ? records.size() : decoded.size();
-    this.forms = new StoredAs[format == EmbeddedFormat.AUTO || format.usesRegistry() ? 2 * count : 0];
+    this.forms =
+        new StoredAs[stringKeys || this.format == EmbeddedFormat.AUTO || this.format.usesRegistry() ? 2 * count : 0];
     while (shown < count && measure(shown)) {
       shown++;
     }
@@ -69,7 +76,7 @@ public final class PartitionJson {
    * Encodes records for workers and tails. The format {@code auto} then returns a JSON value as JSON even if the client
    * cannot restore its white space. Keys stay exact, because their white space determines the partition.
    */
-  public static PartitionJson forProcessing(String topic, PartitionRecords part, EmbeddedFormat format,
+  public static PartitionJson forProcessing(String topic, PartitionRecords part, RecordFormat format,
       @Nullable List<DecodedRecord> decoded) {
     return new PartitionJson(topic, part, format, decoded, false);
   }
@@ -134,6 +141,11 @@ public final class PartitionJson {
       return NULL_LENGTH;
     }
     int end = at + size;
+    if (stringKeys && field % 2 == 0) {
+      forms[field] = Utf8.invalidAt(bytes, at, end) < 0 ? StoredAs.TEXT : StoredAs.BASE64;
+      return forms[field] == StoredAs.TEXT ? JsonBytes.stringLength(bytes, at, end)
+          : JsonBytes.base64Length(size) + encodingLength(encodingName, StoredAs.BASE64);
+    }
     return switch (format) {
       case BINARY -> JsonBytes.base64Length(size);
       case JSON -> StoredJson.isJson(bytes, at, end) ? size : -1;
@@ -144,9 +156,13 @@ public final class PartitionJson {
         forms[field] = form;
         yield form == StoredAs.JSON ? size
             : (form == StoredAs.TEXT ? JsonBytes.stringLength(bytes, at, end) : JsonBytes.base64Length(size))
-                + encodingName.length + form.encoding().length() + 2;
+                + encodingLength(encodingName, form);
       }
     };
+  }
+
+  private static int encodingLength(byte[] encodingName, StoredAs form) {
+    return encodingName.length + form.encoding().length() + 2;
   }
 
   /** Writes the encodable records as JSON array elements, with a leading comma unless {@code first} is true. */
@@ -203,6 +219,14 @@ public final class PartitionJson {
       return;
     }
     int end = at + size;
+    if (stringKeys && field % 2 == 0) {
+      if (forms[field] == StoredAs.TEXT) {
+        out.string(bytes, at, end);
+      } else {
+        out.base64(bytes, at, end).raw(encodingName).string(StoredAs.BASE64.encoding());
+      }
+      return;
+    }
     switch (format) {
       case JSON -> json(out, bytes, at, end, oneLine);
       case TEXT -> out.string(bytes, at, end);

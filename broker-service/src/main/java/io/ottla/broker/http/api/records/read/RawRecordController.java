@@ -88,7 +88,8 @@ public final class RawRecordController {
       writeValue(topic, number, record, request, response);
       return;
     }
-    RecordsJson json = RecordsJson.of(topic, List.of(new PartitionRecords(number, record)), format,
+    RecordsJson json = RecordsJson.of(topic, List.of(new PartitionRecords(number, record)),
+        RecordFormat.of(request, format, decodings),
         DecodeParameter.page(DecodeParameter.decoding(decodings, request, format), topic, 1, request),
         ApiFilter.memory(request));
     if (json.problem() != null) {

@@ -114,7 +114,7 @@ public final class RecordsController {
     HeldMemory memory = ApiFilter.memory(request);
     ReadResult result = read(records, command, () -> replicas.read(command, memory), response, request);
     RecordsJson json = RecordsJson.of(topic,
-        List.of(new PartitionRecords(number, result.records())), format,
+        List.of(new PartitionRecords(number, result.records())), RecordFormat.of(request, format, decodings),
         DecodeParameter.page(decoding, topic, command.maxBytes(), request), memory);
     String problem = json.problem();
     long nextOffset = json.shown() == result.records().size() ? result.nextOffset()
@@ -202,7 +202,7 @@ public final class RecordsController {
     where.put("partition", partition);
     where.put("offset", offset);
     return new OttlaException(ErrorCode.UNDECODABLE_RECORD,
-        problem + " at offset " + offset + ". To read every record, specify "
+        problem + " at offset " + offset + ". To read every record with format=auto, specify "
             + EmbeddedFormat.AUTO.mediaType() + " in the Accept header; to skip this record, " + skipHint + ".",
         where);
   }

@@ -1,7 +1,6 @@
 package io.ottla.broker.http.api.records.read;
 
 import io.ottla.broker.group.ConsumerPoll.TopicRecords;
-import io.ottla.broker.http.api.EmbeddedFormat;
 import io.ottla.broker.http.api.JsonBytes;
 import io.ottla.broker.http.api.MediaTypes;
 import io.ottla.broker.http.api.MinimumDataRate;
@@ -26,7 +25,7 @@ import org.jspecify.annotations.Nullable;
 public final class RecordsJson {
   private static final int BUFFER_BYTES = 64 * 1024;
 
-  private final EmbeddedFormat format;
+  private final RecordFormat format;
   private final @Nullable DecodedPage page;
   private final List<PartitionJson> parts = new ArrayList<>();
   private int shown;
@@ -34,13 +33,13 @@ public final class RecordsJson {
   private long recordBytes;
   private @Nullable String problem;
 
-  private RecordsJson(EmbeddedFormat format, @Nullable DecodedPage page) {
+  private RecordsJson(RecordFormat format, @Nullable DecodedPage page) {
     this.page = page;
     this.format = format;
   }
 
   /** @param page null to return the records as they are stored */
-  public static RecordsJson of(String topic, List<PartitionRecords> parts, EmbeddedFormat format,
+  public static RecordsJson of(String topic, List<PartitionRecords> parts, RecordFormat format,
       @Nullable DecodedPage page, HeldMemory memory) {
     RecordsJson json = new RecordsJson(format, page);
     json.add(topic, parts);
@@ -48,7 +47,7 @@ public final class RecordsJson {
     return json;
   }
 
-  public static RecordsJson of(List<TopicRecords> topics, EmbeddedFormat format, DecodedPage page, HeldMemory memory) {
+  public static RecordsJson of(List<TopicRecords> topics, RecordFormat format, DecodedPage page, HeldMemory memory) {
     RecordsJson json = new RecordsJson(format, page);
     topics.forEach(topic -> json.add(topic.topic(), topic.parts()));
     memory.add(json.bufferBytes());
@@ -88,7 +87,7 @@ public final class RecordsJson {
   }
 
   public void writeTo(HttpServletRequest request, HttpServletResponse response) throws IOException {
-    response.setContentType(format.mediaType());
+    response.setContentType(format.embedded().mediaType());
     response.setContentLengthLong(length());
     writeTo(AnyHostProtocol.bulkOutput(request, response));
   }

@@ -109,7 +109,7 @@ public final class TopicRecordsController {
       PaginationHeaders.at(new TopicCursor(result.next(), result.topicId()), startMs, request, response);
       throw result.lost();
     }
-    RecordsJson json = RecordsJson.of(topic, result.records(), format,
+    RecordsJson json = RecordsJson.of(topic, result.records(), RecordFormat.of(request, format, decodings),
         DecodeParameter.page(decoding, topic, command.maxBytes(), request), memory);
     List<ReadPosition> next = next(result, json.shown(), json.problem() != null);
     String problem = json.problem();

@@ -7,6 +7,7 @@ import io.ottla.broker.http.api.StartedInterceptor;
 import io.ottla.broker.http.api.StreamedResponse;
 import io.ottla.broker.http.api.TailType;
 import io.ottla.broker.http.api.records.read.PaginationHeaders;
+import io.ottla.broker.http.api.records.read.RecordFormat;
 import io.ottla.broker.http.api.records.read.RecordsController;
 import io.ottla.broker.http.api.records.read.TailOpener;
 import io.ottla.broker.http.api.records.read.TopicCursor;
@@ -169,7 +170,8 @@ public final class TailRequests implements TailOpener {
       if (!body.prepare(request, response)) {
         return;
       }
-      tail.start().accept(new TailWriter(body, query, tail.ids(), ErrorResponseWriter.detached(request),
+      tail.start().accept(new TailWriter(body, query, RecordFormat.of(request, query.format(), decodings),
+          tail.ids(), ErrorResponseWriter.detached(request),
           decodings.forReader(context.caller(), query.decode()), session), filter);
       release = () -> {};
       body.detach(request, response);

@@ -1,10 +1,10 @@
 package io.ottla.broker.http.api.records.tail;
 
-import io.ottla.broker.http.api.EmbeddedFormat;
 import io.ottla.broker.http.api.EventWriter;
 import io.ottla.broker.http.api.JsonBytes;
 import io.ottla.broker.http.api.StreamedResponse;
 import io.ottla.broker.http.api.records.read.PartitionJson;
+import io.ottla.broker.http.api.records.read.RecordFormat;
 import io.ottla.broker.partition.ReadPosition;
 import io.ottla.broker.records.decode.DecodedPage;
 import io.ottla.broker.records.decode.DecodedRecord;
@@ -27,7 +27,7 @@ final class TailWriter extends EventWriter implements TailOutput {
   private static final int DECODED_BYTES = 512 * 1024;
 
   private final boolean hasEvents;
-  private final EmbeddedFormat format;
+  private final RecordFormat format;
   private final @Nullable Function<List<ReadPosition>, String> ids;
   private final Function<OttlaException, String> errors;
   private final Decoding decoding;
@@ -39,13 +39,14 @@ final class TailWriter extends EventWriter implements TailOutput {
    * @param ids formats an event id; null for a group, whose events have no ids and whose gaps name their topic
    * @param errors formats an error body
    */
-  TailWriter(StreamedResponse response, TailParameters query, @Nullable Function<List<ReadPosition>, String> ids,
+  TailWriter(StreamedResponse response, TailParameters query, RecordFormat format,
+      @Nullable Function<List<ReadPosition>, String> ids,
       Function<OttlaException, String> errors, Decoding decoding, TailSession session) {
     super(response);
     this.decoding = decoding;
     this.session = session;
     this.hasEvents = sse || query.control();
-    this.format = query.format();
+    this.format = format;
     this.ids = ids;
     this.errors = errors;
   }

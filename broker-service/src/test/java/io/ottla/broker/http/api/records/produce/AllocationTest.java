@@ -7,6 +7,7 @@ import com.sun.management.ThreadMXBean;
 import io.ottla.broker.catalog.FixedView;
 import io.ottla.broker.http.api.ClientListener;
 import io.ottla.broker.http.api.EmbeddedFormat;
+import io.ottla.broker.http.api.records.read.RecordFormat;
 import io.ottla.broker.http.api.records.read.RecordsJson;
 import io.ottla.broker.log.LogConfig;
 import io.ottla.broker.log.LogStore;
@@ -195,7 +196,7 @@ class AllocationTest {
     counted.forEach((format, bytes) -> expect(bytes, "write " + format,
         () -> {
           try {
-            RecordsJson.of("orders", parts, format, null, HeldMemory.unlimited())
+            RecordsJson.of("orders", parts, new RecordFormat(format, true, _ -> false), null, HeldMemory.unlimited())
                 .writeTo(OutputStream.nullOutputStream());
           } catch (IOException e) {
             throw new UncheckedIOException(e);

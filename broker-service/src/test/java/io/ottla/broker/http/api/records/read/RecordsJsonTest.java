@@ -48,8 +48,8 @@ class RecordsJsonTest {
           i % 5 == 0 ? List.of(new Header("h\"é", part(EmbeddedFormat.BINARY)), new Header("", null)) : List.of()));
     }
     RecordsJson response = RecordsJson.of("orders", List.of(new PartitionRecords(0, List.of()),
-        new PartitionRecords(1, records.subList(0, 7)), new PartitionRecords(10, records.subList(7, 500))), format,
-        null,
+        new PartitionRecords(1, records.subList(0, 7)), new PartitionRecords(10, records.subList(7, 500))),
+        new RecordFormat(format, true, _ -> false), null,
         HeldMemory.unlimited());
     ByteArrayOutputStream client = new ByteArrayOutputStream();
     response.writeTo(client);
