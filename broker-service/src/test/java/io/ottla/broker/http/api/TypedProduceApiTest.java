@@ -140,6 +140,17 @@ class TypedProduceApiTest {
   }
 
   @Test
+  void aRetryFindsItsTextKeysAfterTheyBecameTyped() throws Exception {
+    cluster.change(List.of(new MetadataRecord.ConfigRecord(ConfigResource.topic("orders"), "key.format", "text")));
+    String body = "{'records':[{'key':'a'},{'key':'b'},{'key':'c'},{'key':'d'}]}";
+    JsonNode first = read(200, post(V2, JSON, body, "Idempotency-Key", "k")).path("offsets");
+    register("orders-key", "\"string\"");
+    broker.set("key.schema.validation", "full");
+    assertThat(read(200, post(V2, JSON, body, "Idempotency-Key", "k")).path("offsets")).isEqualTo(first);
+    assertThat(broker.records()).hasSize(4).allSatisfy(one -> assertThat(one.key()).hasSize(1));
+  }
+
+  @Test
   void aDecodedRecordIsProducedAgainWithItsOwnSchema() throws Exception {
     register("orders-value", json("['null','long']"));
     broker.set("value.schema.validation", "full");
