@@ -77,8 +77,8 @@ public final class ProduceCommand extends ClientCommand {
       description = "Text lines are KEY TEXT VALUE, split at the first TEXT.")
   private String keySeparator = "";
   @Option(names = "--keys", paramLabel = "json|text",
-      description = "Whether a string key has quotes, as in JSON, or none. Default: the topic's key.format, but text with "
-          + "--key-separator and --record-key.")
+      description = "Whether a string key has quotes, as in JSON, or none. Default: the topic's key.format, but "
+          + "text with --key-separator and --record-key.")
   private @Nullable KeyBytes keys;
   @Option(names = "--text-keys", description = "The same as --keys text.")
   private boolean textKeys;
