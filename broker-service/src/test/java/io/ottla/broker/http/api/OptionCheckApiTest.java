@@ -118,7 +118,6 @@ class OptionCheckApiTest {
       GET /topics/orders/records Last-Event-ID:1          | 'Last-Event-Id' | It applies only to a live tail
       GET /topics/orders/records?offset=earliest&offset=latest | 'offset' | Only the first value counts.
       HEAD /topics/orders/records?ofset=earliest          | 'ofset' | Did you mean 'offset'?
-      GET /topics/orders/partitions/0/records?partition=1 | 'partition' | Put the partition in the path
       GET /kafka/v3/clusters/-/acls/?principle=User:a     | 'principle' | Did you mean 'principal'?
       GET /v3/clusters/-/topics?includeAuthorizedOperations=true | 'includeAuthorizedOperations' | only the value false
       GET /ottla/v1/topics?pagesize=1                     | 'pagesize' | Did you mean 'page_size'?

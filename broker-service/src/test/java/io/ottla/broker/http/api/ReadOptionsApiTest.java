@@ -76,13 +76,17 @@ class ReadOptionsApiTest {
   @CsvSource(delimiter = '|', quoteCharacter = '`', textBlock = """
       format=avro                                              | 'format' has no effect. It must be auto
       format=json Accept:application/vnd.kafka.binary.v2+json  | 'format' has no effect. The Accept header
-      partition=all                                            | 'partition' has no effect. It must be
-      partition=-1                                             | 'partition' has no effect. It must be
       """)
   void aValueThatCannotApplyIsReported(String options, String warning) throws Exception {
     HttpResponse<String> page = call("GET " + TOPIC + "?offset=earliest&max_records=1&" + options, "");
     assertThat(values(page)).isEqualTo("[\"MA==\"]");
     assertThat(warnings(page)).singleElement().asString().contains(warning);
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"partition=all", "partition=-1", "partition=0;1", "partition=0&partition=1"})
+  void aPartitionListThatCannotApplyIsRejected(String option) throws Exception {
+    assertThat(outcome(ApiServer.get(TOPIC + "?offset=earliest&" + option))).isEqualTo("400/400");
   }
 
   @Test

@@ -145,6 +145,21 @@ class TailAccessApiTest {
     }
   }
 
+  @ParameterizedTest
+  @CsvSource({TOPIC, "/topics/a-1/partitions/0/records"})
+  void aPageWithoutMatchesIsChargedForItsScan(String path) throws Exception {
+    setQuota("alice", 1e9); // repays the debt of an earlier test
+    assertThat(open("alice", TOPIC + "?follow=false", TailType.LINES).rest()).isEmpty();
+    server.cluster.log.add(new Record(0, 1, null, new byte[20_000], List.of()));
+    setQuota("alice", 1e3);
+    try {
+      assertThat(server.get("alice", path + "?offset=earliest&key=x").body()).isEqualTo("[]");
+      assertThat(server.get("alice", path).statusCode()).isEqualTo(429);
+    } finally {
+      setQuota("alice", 1e9);
+    }
+  }
+
   @Test
   void aTailIsPacedByTheConsumerQuota() throws Exception {
     setQuota("bob", 1e3);

@@ -70,6 +70,17 @@ class TailFilterApiTest {
     assertThat(offsets(tail.rest())).containsExactly("2", "4");
   }
 
+  @ParameterizedTest
+  @ValueSource(strings = {PARTITION, TOPIC, GROUP})
+  void aTailWithAKeyNeverSendsARecordThatMayHaveAnotherKey(String url) throws Exception {
+    for (byte[] key : List.of("b".getBytes(UTF_8), "a".getBytes(UTF_8), DecodeFixtures.order(1))) {
+      cluster.log.add(new Record(cluster.log.size(), 10, key, "1".getBytes(UTF_8), List.of()));
+    }
+    assertThat(offsets(OpenTail.ndjson(url + "&follow=false&key=a").rest())).satisfiesExactly(
+        line -> assertThat(line).isEqualTo("1"),
+        line -> assertThat(line).contains("Cannot evaluate the filter", "offset 2"));
+  }
+
   @Test
   void theEventIdMovesPastRecordsThatDoNotMatch() throws Exception {
     store("a", "b", "a");
@@ -135,11 +146,5 @@ class TailFilterApiTest {
     OpenTail ambiguous = OpenTail.sse(url + filter("a and (b and c)"));
     assertThat(ambiguous.status()).isEqualTo(400);
     assertThat(ambiguous.rest()).singleElement().asString().contains("put a space after it", "\"position\":6");
-  }
-
-  @Test
-  void anOrdinaryReadWarnsThatItIgnoresTheFilter() throws Exception {
-    assertThat(ApiServer.get(TOPIC + filter("a")).headers().allValues("Warning")).singleElement().asString()
-        .contains("filter");
   }
 }

@@ -37,6 +37,7 @@ public enum ResponseHeader {
   PRODUCER_RECEIVED_SEQ("int64", false, "The sequence number of the rejected request."),
   ETAG("", false, "The topic ID, partition and end offset, for `If-Match` in a conditional write."),
   LINK("", true, "The URL for the next request, with `rel=\"next\"`."),
+  FILTER_APPLIED("", false, "`true` if the response has only the records that match `filter`, `text` and `key`."),
   NEXT_CURSOR("", true, "The next position in each partition, for the parameter `cursor`."),
   UNAVAILABLE_PARTITIONS("", false, "The partitions that could not be read, usually because they have no leader. "
       + "The cursor keeps their positions."),

@@ -65,6 +65,16 @@ public final class ConsumerBody {
     return new ConsumerCreation(json, listener);
   }
 
+  /** Rejects a subscription or an assignment that tries to select records, because polls would return all of them. */
+  void requireNoFilter() {
+    for (String name : List.of("filter", "text", "key")) {
+      if (json.hasNonNull(name)) {
+        throw ErrorCode.MALFORMED_BODY.exception("A consumer cannot select records with '" + name + "'. Use the query "
+            + "parameter of a group's tail: GET /consumers/{group}/records.");
+      }
+    }
+  }
+
   /** Returns a warning if the body has non-null fields other than {@code used}, or else an empty list. */
   List<String> ignoredFields(String... used) {
     List<String> ignored = json.properties().stream().filter(field -> !field.getValue().isNull())

@@ -134,6 +134,7 @@ public final class ConsumersController {
   @PostMapping("/instances/{instance}/subscription")
   ResponseEntity<Void> subscribe(RequestContext context, @PathVariable String group, @PathVariable String instance,
       @RequestBody(required = false) ConsumerBody body) {
+    body.requireNoFilter();
     return join(context, group, instance, body.subscription(), body.ignoredFields("topics", "topic_pattern"));
   }
 
@@ -170,6 +171,7 @@ public final class ConsumersController {
   @PostMapping("/instances/{instance}/assignments")
   ResponseEntity<Void> assign(RequestContext context, @PathVariable String group, @PathVariable String instance,
       @RequestBody(required = false) ConsumerBody body) {
+    body.requireNoFilter();
     return join(context, group, instance, new Subscription.Partitions(body.requiredPartitions()),
         body.ignoredFields("partitions"));
   }

@@ -30,12 +30,13 @@ final class IgnoredOptions {
   }
 
   /**
-   * Rejects the request if its route is {@linkplain RouteOptions#isStrict strict}, and otherwise adds a warning.
+   * Rejects the request if its route is {@linkplain RouteOptions#isStrict strict} or the option would select records,
+   * and otherwise adds a warning.
    *
    * @param advice returns whole sentences
    */
   void add(String kind, String name, Supplier<String> advice) {
-    if (route.isStrict()) {
+    if (route.isStrict() || route.isSelector(name)) {
       throw (kind.endsWith(PARAMETER) ? ErrorCode.INVALID_QUERY_PARAMETER : ErrorCode.INVALID_REQUEST)
           .exception(rejection("the " + kind + " " + UnknownNames.quoted(List.of(name)), advice.get()));
     }

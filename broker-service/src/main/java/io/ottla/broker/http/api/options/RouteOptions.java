@@ -21,6 +21,7 @@ import java.util.HashMap;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeSet;
@@ -46,10 +47,12 @@ final class RouteOptions {
   private final Set<String> headers = new TreeSet<>(String.CASE_INSENSITIVE_ORDER);
   private final Map<String, String> fields = new LinkedHashMap<>();
   private final boolean strict;
+  private final Set<String> selectors;
   private boolean takesBody;
 
   private RouteOptions(Method handler) {
     strict = Strictness.appliesTo(handler);
+    selectors = Strictness.selectorsOf(handler);
     addAll(handler.getAnnotations());
     for (java.lang.reflect.Parameter argument : handler.getParameters()) {
       RequestParam named = argument.getAnnotation(RequestParam.class);
@@ -100,6 +103,11 @@ final class RouteOptions {
   /** Returns whether the route rejects a request with an option that it does not apply. */
   boolean isStrict() {
     return strict;
+  }
+
+  /** Returns whether a client could use an option with this name to limit the records that the route returns. */
+  boolean isSelector(String name) {
+    return selectors.contains(name.toLowerCase(Locale.ROOT));
   }
 
   boolean takesBody() {

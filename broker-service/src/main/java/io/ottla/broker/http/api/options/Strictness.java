@@ -22,6 +22,12 @@ final class Strictness {
       receive extend release ack reject
       lookUpSchema checkSchema checkSchemaWithVersion""".split("\\s+"));
 
+  /** The ids of the operations that return records, or that choose the records of a consumer. */
+  private static final Set<String> RETURNING_RECORDS = Set.of("""
+      readRecords readTopicRecords readRecord tailPartition tailTopic tailGroup searchRecords
+      subscribe assignPartitions poll receive listQueueRecords listSubscriptionRecords""".split("\\s+"));
+  private static final Set<String> SELECTORS = Set.of("filter", "q", "text", "key", "partition");
+
   private Strictness() {
   }
 
@@ -31,5 +37,11 @@ final class Strictness {
         && !handler.isAnnotationPresent(ChangesState.class);
     Operation operation = AnnotatedElementUtils.findMergedAnnotation(handler, Operation.class);
     return !reads && (operation == null || !LENIENT.contains(operation.operationId()));
+  }
+
+  /** Returns the options that even a lenient route must not ignore, because it would return other records. */
+  static Set<String> selectorsOf(Method handler) {
+    Operation operation = AnnotatedElementUtils.findMergedAnnotation(handler, Operation.class);
+    return operation != null && RETURNING_RECORDS.contains(operation.operationId()) ? SELECTORS : Set.of();
   }
 }

@@ -48,7 +48,7 @@ class TailFilterTest {
       return true;
     });
     return new TailFilter(RecordFilter.parse("value.id > 5"),
-        decodings.forReader(Caller.user("amy", "10.0.0.1"), DecodeMode.ALWAYS), _ -> {});
+        decodings.forReader(Caller.user("amy", "10.0.0.1"), DecodeMode.ALWAYS), false, _ -> {});
   }
 
   private static PartitionRecords part(int partition, byte[]... values) {

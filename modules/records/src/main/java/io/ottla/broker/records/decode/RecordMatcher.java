@@ -3,12 +3,15 @@ package io.ottla.broker.records.decode;
 import io.ottla.broker.records.filter.Operand;
 import io.ottla.broker.records.filter.RecordFilter;
 import io.ottla.broker.records.filter.Truth;
+import io.ottla.common.error.ErrorCode;
+import io.ottla.common.error.OttlaException;
 import io.ottla.common.memory.HeldMemory;
 import io.ottla.common.metadata.settings.RecordPart;
 import io.ottla.common.record.Header;
 import io.ottla.common.record.PackedRecords;
 import io.ottla.formats.json.JsonSyntax;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
@@ -42,7 +45,7 @@ public final class RecordMatcher implements AutoCloseable {
    * Returns whether the record at an index matches, or UNKNOWN if that depends on a field that cannot be decoded.
    * Returns null if the record must start a new read, see {@link RecordDecoder#decode}.
    *
-   * @throws io.ottla.common.error.OttlaException if the first record to decode cannot be decoded at present
+   * @throws OttlaException if the first record to decode cannot be decoded at present
    */
   public @Nullable Truth test(String topicName, PackedRecords records, int index) {
     if (!topic.equals(topicName)) {
@@ -66,6 +69,21 @@ public final class RecordMatcher implements AutoCloseable {
     problem = "";
     problemMayQuoteData = false;
     return filter.test(records, index, operand(key, decoded.key()), operand(value, decoded.value()));
+  }
+
+  /**
+   * Like {@link #test}, but also returns null instead of throwing if {@code hasProgress}. A later read then starts with
+   * this record, and reports the error if it persists.
+   */
+  public @Nullable Truth testOrDefer(String topicName, PackedRecords records, int index, boolean hasProgress) {
+    try {
+      return test(topicName, records, index);
+    } catch (OttlaException e) {
+      if (!hasProgress) {
+        throw e;
+      }
+      return null;
+    }
   }
 
   private @Nullable DecodedRecord decode(PackedRecords records, int index) {
@@ -109,6 +127,14 @@ public final class RecordMatcher implements AutoCloseable {
     return problemMayQuoteData
         ? "Cannot evaluate the filter. The record cannot be decoded with its schema. Consume it to get the cause."
         : problem();
+  }
+
+  /** Returns the error for a record on which the filter cannot be evaluated, with a hint on how to skip it. */
+  public static OttlaException undecidable(String problem, String topic, int partition, long offset, String skipHint) {
+    return new OttlaException(ErrorCode.UNDECODABLE_RECORD,
+        problem + " The record is at offset " + offset + " of partition " + partition + ". To skip it, " + skipHint
+            + ".",
+        Map.of("topic", topic, "partition", partition, "offset", offset));
   }
 
   /** Releases the memory for decoding. */

@@ -75,6 +75,24 @@ public final class RecordFilter {
         new And(List.of(root, anywhere)), firstWordAt);
   }
 
+  /**
+   * Returns a filter that also requires {@code key = "wanted"}. Its {@link #text} identifies it, but cannot be parsed.
+   *
+   * @param wanted null to add no requirement
+   */
+  public RecordFilter andKey(@Nullable String wanted) {
+    if (wanted == null) {
+      return this;
+    }
+    if (text.length() + wanted.length() > FilterParser.MAX_LENGTH) {
+      throw ErrorCode.INVALID_QUERY_PARAMETER.exception("Query parameters 'key', 'text' and 'filter' have at most "
+          + FilterParser.MAX_LENGTH + " characters together.");
+    }
+    Expression key = new OnKey(new Condition(List.of(), Operator.EQUAL, utf8(wanted), true, false));
+    return new RecordFilter("key=" + wanted.length() + ":" + wanted + ";" + text.strip(), new And(List.of(key, root)),
+        firstWordAt);
+  }
+
   private static Bytes utf8(String text) {
     return Bytes.of(text.getBytes(StandardCharsets.UTF_8));
   }

@@ -17,20 +17,25 @@ import java.util.List;
 import java.util.Map;
 import java.util.function.LongConsumer;
 import java.util.stream.IntStream;
-import org.jspecify.annotations.Nullable;
 
 /**
  * Removes the non-matching records from a tail's reads. The tail then passes their offsets as it passes those of
- * transaction markers. A record whose filter cannot be evaluated stays, so that the client decides. Not thread-safe.
+ * transaction markers. A record whose filter cannot be evaluated stays, so that the client decides, unless the
+ * filter is strict. Not thread-safe.
  */
 public final class TailFilter {
   private final RecordFilter filter;
   private final Decoding decoding;
+  private final boolean strict;
   private final LongConsumer scannedBytes;
 
-  /** @param scannedBytes receives the size of the scanned records, which counts toward the user's quota */
-  public TailFilter(RecordFilter filter, Decoding decoding, LongConsumer scannedBytes) {
+  /**
+   * @param strict whether a record whose filter cannot be evaluated ends the tail
+   * @param scannedBytes receives the size of the scanned records, which counts toward the user's quota
+   */
+  public TailFilter(RecordFilter filter, Decoding decoding, boolean strict, LongConsumer scannedBytes) {
     this.filter = filter;
+    this.strict = strict;
     this.decoding = decoding;
     this.scannedBytes = scannedBytes;
   }
@@ -80,14 +85,19 @@ public final class TailFilter {
       this.matchesLeft = maxMatches;
     }
 
-    /** @throws OttlaException if the page's first record cannot be decoded at present */
+    /** @throws OttlaException if the page's first record cannot be decoded at present, or ends a strict tail */
     public Selection select(String topic, PartitionRecords part) {
       PackedRecords records = part.records();
       IntStream.Builder kept = IntStream.builder();
       int index = 0;
       for (; index < records.size() && matchesLeft > 0; index++) {
-        Truth truth = test(topic, records, index);
-        if (truth == null) {
+        Truth truth = matcher.testOrDefer(topic, records, index, !empty);
+        boolean endsTail = strict && truth == Truth.UNKNOWN;
+        if (endsTail && empty) {
+          throw RecordMatcher.undecidable(matcher.problemForLog(), topic, part.partition(), records.offset(index),
+              "start at offset " + (records.offset(index) + 1));
+        }
+        if (truth == null || endsTail) {
           matchesLeft = 0;
           break;
         }
@@ -100,17 +110,6 @@ public final class TailFilter {
       scannedBytes.accept(records.subList(0, index).contentBytes() + index); // an empty record also counts
       return new Selection(new PartitionRecords(part.partition(), records.select(kept.build().toArray())),
           index < records.size() ? records.offset(index) : Long.MAX_VALUE);
-    }
-
-    private @Nullable Truth test(String topic, PackedRecords records, int index) {
-      try {
-        return matcher.test(topic, records, index);
-      } catch (OttlaException e) {
-        if (empty) {
-          throw e;
-        }
-        return null; // a later page starts with this record, and reports the error if it persists
-      }
     }
 
     /** Releases the memory for decoding, and lets other virtual threads run, because a scan may never block. */

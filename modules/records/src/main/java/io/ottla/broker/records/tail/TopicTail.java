@@ -153,6 +153,9 @@ public final class TopicTail {
           : scan(positions, filter);
       result.unlessCorrupt();
     } catch (OttlaException e) {
+      if (e.code() == ErrorCode.UNDECODABLE_RECORD) {
+        throw e;
+      }
       return new Round(false, List.of(), e);
     }
     session.check();

@@ -49,6 +49,12 @@ public final class DecodeParameter {
     };
   }
 
+  /** Returns the mode in which a filter tests records. A format that shows the stored bytes does not affect it. */
+  public static DecodeMode forFilter(HttpServletRequest request, EmbeddedFormat format) {
+    DecodeMode shown = mode(request, format);
+    return shown == DecodeMode.NEVER ? DecodeMode.of(of(request)) : shown;
+  }
+
   /** Starts the page of a read, which the user's quota also limits. Returns null if the topic is not decoded. */
   static @Nullable DecodedPage page(Decoding decoding, String topic, int maxBytes, HttpServletRequest request) {
     if (!decoding.appliesTo(topic)) {

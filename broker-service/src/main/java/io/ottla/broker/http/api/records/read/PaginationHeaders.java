@@ -4,6 +4,7 @@ import io.ottla.broker.http.api.BaseUrl;
 import io.ottla.broker.records.fetch.BatchPage;
 import io.ottla.broker.records.fetch.PartitionOffsets;
 import io.ottla.broker.records.fetch.ReadResult;
+import io.ottla.common.error.ErrorCode;
 import jakarta.servlet.http.HttpServletRequest;
 import jakarta.servlet.http.HttpServletResponse;
 import java.net.URLEncoder;
@@ -22,8 +23,10 @@ public final class PaginationHeaders {
   private static final List<String> KEPT = List.of("timeout", "min_bytes", "max_bytes", "max_records", "isolation",
       "format", DecodeParameter.NAME, "replica");
   private static final int LONGEST_VALUE = 20;
-  /** Two copies of a longer cursor leave the response's header buffer space for only one warning. */
-  private static final int LONG_CURSOR = 6_000;
+  /** The space in the response's header buffer for two copies of a cursor and for a filter. */
+  private static final int MAX_POSITION_LENGTH = 15_100;
+  /** A longer position leaves space for only one warning. */
+  private static final int LONG_POSITION = 12_000;
   private static final String NEXT = ">; rel=\"next\"";
 
   private PaginationHeaders() {
@@ -47,7 +50,8 @@ public final class PaginationHeaders {
     response.setHeader("Next-Offset", Long.toString(nextOffset));
     range(range, response);
     response.setHeader(TOPIC_ID, topicId.toString());
-    response.setHeader("Link", link(request, "offset=" + nextOffset) + "&topic_id=" + topicId + NEXT);
+    response.setHeader("Link", link(request, "offset=" + nextOffset) + "&topic_id=" + topicId
+        + FilterParameters.linkSuffix(request) + NEXT);
   }
 
   /** Sets the response headers with the offset range of a partition. */
@@ -60,11 +64,17 @@ public final class PaginationHeaders {
   /** Sets the response headers with the cursor for the next read of all partitions of a topic. */
   public static void at(TopicCursor cursor, long startMs, HttpServletRequest request, HttpServletResponse response) {
     String text = cursor.text(startMs);
+    String filter = FilterParameters.linkSuffix(request);
+    int length = 2 * text.length() + filter.length();
+    if (length > MAX_POSITION_LENGTH) {
+      throw ErrorCode.INVALID_QUERY_PARAMETER.exception("The cursor and the filter do not fit into the Link header. "
+          + "Shorten the filter, or select fewer partitions with the query parameter 'partition'.");
+    }
     response.setHeader("Next-Cursor", text);
     response.setHeader(TOPIC_ID, cursor.topicId().toString());
     response.setHeader("Link",
-        link(request, TopicCursor.PARAMETER + "=" + text) + PartitionSelection.linkSuffix(request) + NEXT);
-    if (text.length() > LONG_CURSOR && response.containsHeader(HttpHeaders.WARNING)) {
+        link(request, TopicCursor.PARAMETER + "=" + text) + PartitionSelection.linkSuffix(request) + filter + NEXT);
+    if (length > LONG_POSITION && response.containsHeader(HttpHeaders.WARNING)) {
       response.setHeader(HttpHeaders.WARNING, response.getHeader(HttpHeaders.WARNING));
     }
   }

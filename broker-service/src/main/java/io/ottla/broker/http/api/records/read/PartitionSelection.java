@@ -1,11 +1,11 @@
 package io.ottla.broker.http.api.records.read;
 
 import io.ottla.broker.http.api.QueryParameters;
+import io.ottla.common.error.ErrorCode;
 import io.swagger.v3.oas.annotations.Parameter;
 import io.swagger.v3.oas.annotations.enums.ParameterIn;
 import io.swagger.v3.oas.annotations.media.Schema;
 import jakarta.servlet.http.HttpServletRequest;
-import jakarta.servlet.http.HttpServletResponse;
 import java.lang.annotation.Retention;
 import java.lang.annotation.RetentionPolicy;
 import java.util.List;
@@ -29,27 +29,23 @@ public final class PartitionSelection {
   private PartitionSelection() {
   }
 
-  /** Returns the sorted partitions, or an empty list for all. A value that is not a list of numbers is reported. */
-  static List<Integer> of(HttpServletRequest request, HttpServletResponse response) {
-    List<Integer> selected = parse(request);
+  /** Returns the sorted partitions, or an empty list for all. */
+  static List<Integer> of(HttpServletRequest request) {
     String text = QueryParameters.text(request, NAME);
-    if (selected.isEmpty() && text != null && !text.isEmpty()) {
-      QueryParameters.warn(response, NAME,
-          "It must be at most " + MAX_PARTITIONS + " partition numbers, separated by commas.");
+    if (text == null || text.isEmpty()) {
+      return List.of();
     }
-    return selected;
+    if (!LIST.matcher(text).matches()) {
+      throw ErrorCode.INVALID_QUERY_PARAMETER.exception("Query parameter 'partition' must be at most " + MAX_PARTITIONS
+          + " partition numbers, separated by commas. Omit it to read all partitions.");
+    }
+    return Stream.of(text.split(",", -1)).map(Integer::valueOf).sorted().distinct().toList();
   }
 
   /** Returns the text that continues the query of the link to the next page. */
   static String linkSuffix(HttpServletRequest request) {
-    List<Integer> selected = parse(request);
+    List<Integer> selected = of(request);
     return selected.isEmpty() ? ""
         : selected.stream().map(String::valueOf).collect(Collectors.joining(",", "&" + NAME + "=", ""));
-  }
-
-  private static List<Integer> parse(HttpServletRequest request) {
-    String text = QueryParameters.text(request, NAME);
-    return text == null || !LIST.matcher(text).matches() ? List.of()
-        : Stream.of(text.split(",", -1)).map(Integer::valueOf).sorted().distinct().toList();
   }
 }

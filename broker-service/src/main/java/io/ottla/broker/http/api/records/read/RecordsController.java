@@ -17,6 +17,7 @@ import io.ottla.broker.partition.OffsetSpec;
 import io.ottla.broker.records.RecordGateway;
 import io.ottla.broker.records.decode.Decoding;
 import io.ottla.broker.records.decode.Decodings;
+import io.ottla.broker.records.decode.RecordMatcher;
 import io.ottla.broker.records.fetch.BatchPage;
 import io.ottla.broker.records.fetch.PartitionOffsets;
 import io.ottla.broker.records.fetch.PartitionRecords;
@@ -52,6 +53,8 @@ import org.springframework.web.bind.annotation.RestController;
 @RestController
 @Tag(name = "Records")
 public final class RecordsController {
+  static final String FOLLOW_LINK = "follow the Link header";
+
   private final HttpLimits limits;
   private final TailOpener tails;
   private final Decodings decodings;
@@ -78,6 +81,7 @@ public final class RecordsController {
   @ReadParameters.Formatted
   @ReadParameters.ReplicaChosen
   @DecodeParameter.Described
+  @FilterParameters.Described
   @ApiResponse(responseCode = "200", description = "The records in offset order. The array may be empty.",
       content = @Content(mediaType = MediaTypes.BATCHES, schema = @Schema(type = "string", format = "binary",
           description = "Whole Kafka record batches (v2) as they are stored. `max_bytes` and `max_records` end the "
@@ -85,7 +89,7 @@ public final class RecordsController {
   @ApiDoc(records = {EmbeddedFormat.AUTO, EmbeddedFormat.JSON, EmbeddedFormat.BINARY, EmbeddedFormat.TEXT},
       headers = {ResponseHeader.START_OFFSET, ResponseHeader.NEXT_OFFSET, ResponseHeader.HIGH_WATERMARK,
           ResponseHeader.LAST_STABLE_OFFSET,
-          ResponseHeader.LOG_START_OFFSET, ResponseHeader.TOPIC_ID, ResponseHeader.LINK},
+          ResponseHeader.LOG_START_OFFSET, ResponseHeader.TOPIC_ID, ResponseHeader.LINK, ResponseHeader.FILTER_APPLIED},
       errors = {ErrorResponse.TRIMMED, ErrorResponse.OUT_OF_RANGE, ErrorResponse.UNDECODABLE})
   @GetMapping("/topics/{topic}/partitions/{partition}/records")
   public void read(RecordGateway records, @PathVariable String topic, @PathVariable String partition,
@@ -99,6 +103,10 @@ public final class RecordsController {
     }
     RecordGateway replicas = records.readingFrom(QueryParameters.replica(request));
     if (Accept.prefersBatches(request)) {
+      if (FilterParameters.of(request) != null) {
+        throw ErrorCode.INVALID_QUERY_PARAMETER.exception("Record batches cannot be filtered. Remove the query "
+            + "parameters 'filter', 'text' and 'key', or request a JSON format in the Accept header.");
+      }
       for (String name : List.of("format", DecodeParameter.NAME)) {
         if (QueryParameters.text(request, name) != null) {
           QueryParameters.warn(response, name, "The Accept header selects record batches.");
@@ -112,7 +120,14 @@ public final class RecordsController {
     ReadCommand command = command(topic, number, request);
     Decoding decoding = DecodeParameter.decoding(decodings, request, format);
     HeldMemory memory = ApiFilter.memory(request);
-    ReadResult result = read(records, command, () -> replicas.read(command, memory), response, request);
+    FilteredRead filtered = FilteredRead.of(decodings, format, request);
+    ReadResult result = read(records, command,
+        () -> filtered == null ? replicas.read(command, memory) : filtered.read(replicas, command), response, request);
+    String undecided = filtered == null ? null : filtered.problem();
+    if (undecided != null) {
+      PaginationHeaders.at(result.nextOffset() + 1, result, request, response);
+      throw RecordMatcher.undecidable(undecided, topic, number, result.nextOffset(), FOLLOW_LINK);
+    }
     RecordsJson json = RecordsJson.of(topic,
         List.of(new PartitionRecords(number, result.records())), RecordFormat.of(request, format, decodings),
         DecodeParameter.page(decoding, topic, command.maxBytes(), request), memory);
@@ -125,6 +140,9 @@ public final class RecordsController {
       throw undecodable(problem, topic, number, nextOffset, "read from offset " + (nextOffset + 1));
     }
     PaginationHeaders.at(nextOffset, result, request, response);
+    if (filtered != null) {
+      response.setHeader(FilterParameters.APPLIED, "true");
+    }
     json.writeTo(request, response);
   }
 

@@ -16,6 +16,7 @@ import io.ottla.broker.partition.ReadPosition;
 import io.ottla.broker.records.RecordGateway;
 import io.ottla.broker.records.decode.Decoding;
 import io.ottla.broker.records.decode.Decodings;
+import io.ottla.broker.records.decode.RecordMatcher;
 import io.ottla.broker.records.fetch.PartitionRecords;
 import io.ottla.broker.records.fetch.TopicReadCommand;
 import io.ottla.broker.records.fetch.TopicReadResult;
@@ -82,10 +83,11 @@ public final class TopicRecordsController {
   @PartitionSelection.Described
   @ReadParameters.ReplicaChosen
   @DecodeParameter.Described
+  @FilterParameters.Described
   @ApiResponse(responseCode = "200", description = "Each partition's records in offset order. The array may be empty.")
   @ApiDoc(records = {EmbeddedFormat.AUTO, EmbeddedFormat.JSON, EmbeddedFormat.BINARY, EmbeddedFormat.TEXT},
       headers = {ResponseHeader.NEXT_CURSOR, ResponseHeader.TOPIC_ID, ResponseHeader.UNAVAILABLE_PARTITIONS,
-          ResponseHeader.LINK},
+          ResponseHeader.LINK, ResponseHeader.FILTER_APPLIED},
       errors = {ErrorResponse.TRIMMED_IN_TOPIC, ErrorResponse.OUT_OF_RANGE_IN_TOPIC,
           ErrorResponse.UNDECODABLE_IN_TOPIC})
   @GetMapping("/topics/{topic}/records")
@@ -94,16 +96,18 @@ public final class TopicRecordsController {
       throws IOException, InterruptedException {
     TailType tail = Accept.preferredTail(request, false);
     if (tail != null) {
-      tails.topic(command(topic, request, response), tail, request, response);
+      tails.topic(command(topic, request), tail, request, response);
       return;
     }
     long startMs = System.currentTimeMillis();
     EmbeddedFormat format = ReadParameters.format(request, response);
     request.setAttribute(ErrorResponseWriter.RESPONSE_TYPE, format.mediaType());
-    TopicReadCommand command = command(topic, request, response);
+    TopicReadCommand command = command(topic, request);
     Decoding decoding = DecodeParameter.decoding(decodings, request, format);
     HeldMemory memory = ApiFilter.memory(request);
-    TopicReadResult result = records.readingFrom(QueryParameters.replica(request)).readTopic(command, memory);
+    RecordGateway replicas = records.readingFrom(QueryParameters.replica(request));
+    FilteredRead filtered = FilteredRead.of(decodings, format, request);
+    TopicReadResult result = filtered == null ? replicas.readTopic(command, memory) : filtered.read(replicas, command);
     if (result.lost() != null) {
       // a client that follows the headers of the error response skips the lost records
       PaginationHeaders.at(new TopicCursor(result.next(), result.topicId()), startMs, request, response);
@@ -113,23 +117,29 @@ public final class TopicRecordsController {
         DecodeParameter.page(decoding, topic, command.maxBytes(), request), memory);
     List<ReadPosition> next = next(result, json.shown(), json.problem() != null);
     String problem = json.problem();
-    if (problem != null && json.shown() == 0) {
+    String undecided = filtered == null ? null : filtered.problem();
+    if (undecided != null || (problem != null && json.shown() == 0)) {
       ReadPosition at = next.getFirst();
       long offset = ((OffsetSpec.At) at.from()).offset();
       next.set(0, new ReadPosition(at.partition(), new OffsetSpec.At(offset + 1)));
       PaginationHeaders.at(new TopicCursor(next, result.topicId()), startMs, request, response);
-      throw RecordsController.undecodable(problem, topic, at.partition(), offset, "follow the Link header");
+      throw undecided != null
+          ? RecordMatcher.undecidable(undecided, topic, at.partition(), offset, RecordsController.FOLLOW_LINK)
+          : RecordsController.undecodable(Objects.requireNonNull(problem), topic, at.partition(), offset,
+              RecordsController.FOLLOW_LINK);
     }
     PaginationHeaders.at(new TopicCursor(next, result.topicId()), startMs, request, response);
     if (!result.unavailable().isEmpty()) {
       response.setHeader("Unavailable-Partitions",
           result.unavailable().stream().map(String::valueOf).collect(Collectors.joining(",")));
     }
+    if (filtered != null) {
+      response.setHeader(FilterParameters.APPLIED, "true");
+    }
     json.writeTo(request, response);
   }
 
-  private TopicReadCommand command(String topic, HttpServletRequest request, HttpServletResponse response)
-      throws InterruptedException {
+  private TopicReadCommand command(String topic, HttpServletRequest request) throws InterruptedException {
     String text = request.getParameter(TopicCursor.PARAMETER);
     TopicCursor cursor = text == null ? null : TopicCursor.parse(text);
     ReadParameters query = ReadParameters.of(request, limits);
@@ -143,7 +153,7 @@ public final class TopicRecordsController {
     }
     // The start position applies to the partitions that the cursor does not list. If there is a cursor, those
     // partitions are new, so they are read from their first record.
-    List<Integer> selected = PartitionSelection.of(request, response);
+    List<Integer> selected = PartitionSelection.of(request);
     String offset = cursor == null ? query.offset() : "earliest";
     OffsetSpec start =
         query.time() != null ? query.time() : selected.isEmpty() ? start(offset) : RecordsController.offset(offset);

@@ -4,6 +4,7 @@ import io.ottla.broker.http.api.EmbeddedFormat;
 import io.ottla.broker.http.api.QueryParameters;
 import io.ottla.broker.http.api.TailType;
 import io.ottla.broker.http.api.records.read.DecodeParameter;
+import io.ottla.broker.http.api.records.read.FilterParameters;
 import io.ottla.broker.records.decode.DecodeMode;
 import io.ottla.broker.records.filter.RecordFilter;
 import io.ottla.broker.records.tail.TailOptions;
@@ -28,9 +29,10 @@ import org.jspecify.annotations.Nullable;
  * @param control whether an NDJSON tail also has ids and events other than records
  * @param filter null to send every record
  * @param tested how the filter decodes records, which does not depend on the format
+ * @param strict whether the tail fails at a record whose filter cannot be evaluated, which may have another key
  */
 record TailParameters(TailType type, EmbeddedFormat format, DecodeMode decode, boolean control, TailOptions options,
-    @Nullable RecordFilter filter, DecodeMode tested) {
+    @Nullable RecordFilter filter, DecodeMode tested, boolean strict) {
   /** The OpenAPI description of the parameters and the response of every tail. */
   @Retention(RetentionPolicy.RUNTIME)
   @Parameters({
@@ -75,39 +77,16 @@ record TailParameters(TailType type, EmbeddedFormat format, DecodeMode decode, b
       description = "Like `last_event_id`, over which it takes precedence. Polyfills of `EventSource` send it.")
   @interface Polyfilled {}
 
-  /** The OpenAPI description of the filter. It comes last, because generated clients pass parameters by position. */
-  @Retention(RetentionPolicy.RUNTIME)
-  @Parameter(name = "filter", in = ParameterIn.QUERY, schema = @Schema(implementation = String.class),
-      description = "Sends only the records that match this filter, such as `key = \"a\" or value.amount > 10`. The "
-          + "tail's position also moves past the others. The response then has the header `Filter-Applied: true`.")
-  @interface Filtered {}
-
-  /** The OpenAPI description of the parameter {@code text}. */
-  @Retention(RetentionPolicy.RUNTIME)
-  @Parameter(name = "text", in = ParameterIn.QUERY, schema = @Schema(implementation = String.class),
-      description = "Like `filter`, for the records that have this text in the key, the value or a header, in any "
-          + "case.")
-  @interface Containing {}
-
   static TailParameters of(TailType type, HttpServletRequest request) {
     int maxRecords = QueryParameters.number(request, "max_records", Integer.MAX_VALUE, 1, Integer.MAX_VALUE);
     EmbeddedFormat format = format(request);
-    DecodeMode shown = DecodeParameter.mode(request, format);
-    return new TailParameters(type, format, shown,
+    return new TailParameters(type, format, DecodeParameter.mode(request, format),
         QueryParameters.flag(request, "control", false),
         new TailOptions(QueryParameters.flag(request, "follow", true),
             maxRecords == Integer.MAX_VALUE ? TailOptions.UNLIMITED : maxRecords,
             QueryParameters.number(request, "keepalive", 15_000, 1_000, 60_000), QueryParameters.isolation(request),
             QueryParameters.replica(request)),
-        filterOf(request),
-        shown == DecodeMode.NEVER ? DecodeMode.of(DecodeParameter.of(request)) : shown);
-  }
-
-  private static @Nullable RecordFilter filterOf(HttpServletRequest request) {
-    String filter = QueryParameters.text(request, "filter");
-    String text = QueryParameters.text(request, "text");
-    return filter == null && text == null ? null
-        : RecordFilter.parseStrictly(Objects.requireNonNullElse(filter, "")).andContains(text);
+        FilterParameters.of(request), DecodeParameter.forFilter(request, format), FilterParameters.hasKey(request));
   }
 
   private static EmbeddedFormat format(HttpServletRequest request) {

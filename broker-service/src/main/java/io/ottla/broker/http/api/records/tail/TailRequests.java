@@ -6,6 +6,7 @@ import io.ottla.broker.http.api.QueryParameters;
 import io.ottla.broker.http.api.StartedInterceptor;
 import io.ottla.broker.http.api.StreamedResponse;
 import io.ottla.broker.http.api.TailType;
+import io.ottla.broker.http.api.records.read.FilterParameters;
 import io.ottla.broker.http.api.records.read.PaginationHeaders;
 import io.ottla.broker.http.api.records.read.RecordFormat;
 import io.ottla.broker.http.api.records.read.RecordsController;
@@ -186,9 +187,10 @@ public final class TailRequests implements TailOpener {
     if (filter == null) {
       return null;
     }
-    response.setHeader("Filter-Applied", "true");
+    response.setHeader(FilterParameters.APPLIED, "true");
     // The scanned bytes count as part of the response, so that the quota also limits a tail without matches.
-    return new TailFilter(filter, decodings.forReader(context.caller(), query.tested()), body::addExtraBytes);
+    return new TailFilter(filter, decodings.forReader(context.caller(), query.tested()), query.strict(),
+        body::addExtraBytes);
   }
 
   private static UUID requireId(TopicImage topic, @Nullable UUID wanted) {

@@ -10,6 +10,7 @@ import io.ottla.broker.http.api.docs.ApiDoc;
 import io.ottla.broker.http.api.docs.ErrorResponse;
 import io.ottla.broker.http.api.docs.ResponseHeader;
 import io.ottla.broker.http.api.records.read.DecodeParameter;
+import io.ottla.broker.http.api.records.read.FilterParameters;
 import io.ottla.broker.http.api.records.read.PartitionSelection;
 import io.ottla.broker.http.api.records.read.ReadParameters;
 import io.ottla.broker.http.api.records.read.RecordsController;
@@ -68,8 +69,7 @@ public final class TailsController {
   @TailParameters.Polyfilled
   @ReadParameters.ReplicaChosen
   @DecodeParameter.Described
-  @TailParameters.Filtered
-  @TailParameters.Containing
+  @FilterParameters.Described
   @ApiDoc(headers = ResponseHeader.TOPIC_ID, errors = ErrorResponse.TRIMMED)
   @GetMapping("/topics/{topic}/partitions/{partition}/records/")
   void partition(RecordGateway records, @PathVariable String topic, @PathVariable String partition,
@@ -92,8 +92,7 @@ public final class TailsController {
   @PartitionSelection.Described
   @ReadParameters.ReplicaChosen
   @DecodeParameter.Described
-  @TailParameters.Filtered
-  @TailParameters.Containing
+  @FilterParameters.Described
   @ApiDoc(headers = ResponseHeader.TOPIC_ID, errors = ErrorResponse.TRIMMED_IN_TOPIC)
   @GetMapping("/topics/{topic}/records/")
   void topic(RecordGateway records, @PathVariable String topic, HttpServletRequest request,
@@ -119,8 +118,7 @@ public final class TailsController {
   @ReadParameters.Isolated
   @ReadParameters.ReplicaChosen
   @DecodeParameter.Described
-  @TailParameters.Filtered
-  @TailParameters.Containing
+  @FilterParameters.Described
   @ApiDoc(errors = ErrorResponse.CONSUMER_CONFLICT)
   @ChangesState
   @GetMapping("/consumers/{group}/records")
