@@ -54,10 +54,16 @@ class ConsumerSettingsApiTest extends ConsumerCalls {
 
   @ParameterizedTest
   @CsvSource(delimiter = '|', quoteCharacter = '`', value = {"'session.timeout.ms':10000|is 45000 ms",
-      "'max.poll.interval.ms':600000,'session.timeout.ms':120000|is 300000 ms",
-      "'auto.commit.enable':false,'enable.auto.commit':true|overrides"})
+      "'max.poll.interval.ms':600000,'session.timeout.ms':120000|is 300000 ms"})
   void aValueThatDoesNotApplyCausesAWarning(String settings, String text) throws Exception {
     assertThat(warnings(create(settings))).contains(text);
+  }
+
+  @Test
+  void contradictoryValuesForAutoCommitAreRejected() throws Exception {
+    assertThat(expect(422, "POST", GROUP, "{'auto.commit.enable':false,'enable.auto.commit':true}").body())
+        .contains("42204", "different values");
+    create("'auto.commit.enable':false,'enable.auto.commit':false");
   }
 
   @Test

@@ -116,7 +116,8 @@ final class ConsumerCreation {
     boolean proxySetting = flag(AUTO_COMMIT, true);
     boolean autoCommit = flag(KAFKA_AUTO_COMMIT, proxySetting);
     if (isGiven(AUTO_COMMIT) && autoCommit != proxySetting) {
-      warnings.add("'auto.commit.enable' has no effect, because 'enable.auto.commit' overrides it.");
+      throw invalid("'auto.commit.enable' and 'enable.auto.commit' name the same setting, but have different values. "
+          + "Remove one of them.");
     }
     return autoCommit;
   }

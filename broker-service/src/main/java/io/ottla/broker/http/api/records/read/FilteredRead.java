@@ -88,8 +88,10 @@ final class FilteredRead {
     OffsetSpec from = command.from();
     UUID topicId = command.topicId();
     while (true) {
-      ReadResult result = records.read(new ReadCommand(command.topic(), command.partition(), from, chunkBytes(command.maxBytes()),
-          command.minBytes(), Integer.MAX_VALUE, waitMs(command.timeoutMs()), topicId).with(command.isolation()), memory);
+      ReadResult result = records.read(
+          new ReadCommand(command.topic(), command.partition(), from, chunkBytes(command.maxBytes()),
+              command.minBytes(), Integer.MAX_VALUE, waitMs(command.timeoutMs()), topicId).with(command.isolation()),
+          memory);
       PartitionRecords read = new PartitionRecords(command.partition(), result.records());
       Chunk chunk = test(command.topic(), List.of(read), command.maxRecords(), command.maxBytes());
       long next = chunk.tested() < read.records().size() ? read.records().offset(chunk.tested()) : result.nextOffset();
