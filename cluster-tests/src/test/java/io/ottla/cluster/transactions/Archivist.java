@@ -14,6 +14,7 @@ import java.util.function.BooleanSupplier;
 /** A consumer that copies the {@link Bank}'s debits to the topic {@code archive}, by the steps in the manual. */
 final class Archivist {
   private static final Set<Integer> TEMPORARY = Set.of(40910, 40913);
+  private static final String FALSE_CONDITION = ",'expected_offset':1000000000";
 
   private final Bank bank;
   private final String name;
@@ -45,26 +46,28 @@ final class Archivist {
       }
       switch (random.nextInt(20)) {
         case 0 -> post("/instances/" + name + "/positions/committed", "{}", 204); // abandons the records
-        case 1 -> copy(poll.body(), "no such topic"); // the broker rejects the write, and rewinds the consumer
-        default -> copy(poll.body(), "archive");
+        case 1 -> copy(poll.body(), FALSE_CONDITION); // the broker rejects the write, and rewinds the consumer
+        default -> copy(poll.body(), "");
       }
     }
   }
 
   /** Retries the write until it has committed or has failed permanently. */
-  private void copy(JsonNode records, String topic) throws InterruptedException {
+  private void copy(JsonNode records, String condition) throws InterruptedException {
     Map<Integer, Long> next = new TreeMap<>();
     records.forEach(record -> next.put(record.path("partition").asInt(), record.path("offset").asLong() + 1));
     String body =
-        "{" + Bank.copies(records, topic) + ",'commit':{'group':'archivists','consumer':'" + name + "','offsets':"
+        "{" + Bank.copies(records, "archive") + ",'commit':{'group':'archivists','consumer':'" + name + "','offsets':"
             + next.entrySet().stream()
-                .map(one -> "{'topic':'debits','partition':" + one.getKey() + ",'next_offset':" + one.getValue() + "}")
+                .map(one -> "{'topic':'debits','partition':" + one.getKey() + ",'next_offset':" + one.getValue()
+                    + condition
+                    + "}")
                 .toList()
             + "}}";
     String key = UUID.randomUUID().toString();
     while (true) {
       Bank.Response response = bank.write(body, random, "Idempotency-Key", key);
-      if (response.status() == 200 || response.status() == 422
+      if (response.status() == 200
           || (response.status() == 409 && !TEMPORARY.contains(response.body().path("error_code").asInt()))) {
         return;
       }
