@@ -61,25 +61,26 @@ class QueueLossApiTest {
     return warnings(send("POST", TOPICS + "work/partitions/0/records:delete", "{'before_offset':" + offset + "}"));
   }
 
-  private static List<String> produceDelayed(String topic, long ageMs) throws Exception {
+  private static List<HttpResponse<String>> produceDelayed(String topic, long ageMs) throws Exception {
     long timestamp = System.currentTimeMillis() - ageMs;
     String fields = "'value':1,'delay_ms':600000,'timestamp':" + timestamp;
-    return List.of(warnings(send("POST", "/topics/" + topic, "{'records':[{" + fields + "}]}")),
-        warnings(send("POST", "/transactions", "{'records':[{'topic':'" + topic + "'," + fields + "}]}")),
-        warnings(ApiServer.send(HttpRequest.newBuilder(ApiServer.uri("/topics/" + topic + "/records"))
+    return List.of(send("POST", "/topics/" + topic, "{'records':[{" + fields + "}]}"),
+        send("POST", "/transactions", "{'records':[{'topic':'" + topic + "'," + fields + "}]}"),
+        ApiServer.send(HttpRequest.newBuilder(ApiServer.uri("/topics/" + topic + "/records"))
             .header("Record-Timestamp", Long.toString(timestamp)).header("Record-Delay", "600000")
-            .POST(HttpRequest.BodyPublishers.ofString("1")).build())));
+            .POST(HttpRequest.BodyPublishers.ofString("1")).build()));
   }
 
   @Test
-  void aRecordThatIsDueAfterRetentionAndGracePeriodIsReported() throws Exception {
+  void aRecordThatIsDueAfterRetentionAndGracePeriodIsRejected() throws Exception {
     long ageMs = Duration.ofDays(7).minusMinutes(5).toMillis();
-    assertThat(produceDelayed("work", ageMs)).containsOnly("");
+    assertThat(produceDelayed("work", ageMs)).map(HttpResponse::statusCode).containsOnly(200);
 
     configure("work", GRACE, 0);
-    assertThat(produceDelayed("work", ageMs)).allMatch(warning -> warning.contains("Record 0 of the request"));
-    assertThat(produceDelayed("work", 0)).containsOnly("");
-    assertThat(produceDelayed("dead", 10 * ageMs)).as("without queues").containsOnly("");
+    assertThat(produceDelayed("work", ageMs)).map(HttpResponse::body)
+        .allSatisfy(body -> assertThat(body).contains("42215", "Record 0 of the request"));
+    assertThat(produceDelayed("work", 0)).map(HttpResponse::statusCode).containsOnly(200);
+    assertThat(produceDelayed("dead", ageMs)).as("without queues").map(HttpResponse::statusCode).containsOnly(200);
   }
 
   @Test

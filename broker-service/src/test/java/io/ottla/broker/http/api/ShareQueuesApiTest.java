@@ -209,8 +209,9 @@ class ShareQueuesApiTest {
     long timestamp = System.currentTimeMillis() - 3_600_000;
     String configs = "/v3/clusters/c1/topics/work/configs/";
 
-    assertThat(warnings("POST", "/topics/work",
-        "{'records':[{'value':1,'delay_ms':604000000,'timestamp':" + timestamp + "}]}")).contains("no grace period");
+    assertThat(send("POST", "/topics/work", "{'records':[{'value':1,'delay_ms':604000000,'timestamp':" + timestamp
+        + "}]}").body()).contains("42215", "no grace period");
+    assertThat(warnings("POST", "/topics/work", "{'records':[{'value':1,'timestamp':" + timestamp + "}]}")).isEmpty();
     assertThat(warnings("PUT", configs + "retention.ms", "{'value':'5000'}")).contains("queue g", "no grace period");
     assertThat(warnings("PUT", configs + "cleanup.policy", "{'value':'compact'}")).contains("do not wait for queue g");
   }

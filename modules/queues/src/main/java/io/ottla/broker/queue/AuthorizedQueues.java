@@ -172,7 +172,7 @@ public final class AuthorizedQueues {
     QueueCall.Settled settled = queues.settle(found.queue(), leases, how);
     // A coordinator that has taken over since the delivery does not know the age of the records.
     long ageMs = Math.max(settled.ageWhenDueMs(), how.action().releases() ? how.millis() : 0);
-    return new Settled(settled.results(), DelayWarnings.ofRelease(cluster.image(), found.queue(), ageMs));
+    return new Settled(settled.results(), DelayLimits.ofRelease(cluster.image(), found.queue(), ageMs));
   }
 
   /** Returns the lowest offsets that queues need. It checks no ACL, so the caller must not reveal the queues' names. */

@@ -6,14 +6,13 @@ import io.ottla.broker.http.api.BodyReader;
 import io.ottla.broker.http.api.GuardHeaders;
 import io.ottla.broker.http.api.JsonBytes;
 import io.ottla.broker.http.api.MediaTypes;
-import io.ottla.broker.http.api.Warnings;
 import io.ottla.broker.http.api.docs.ApiDoc;
 import io.ottla.broker.http.api.docs.ErrorResponse;
 import io.ottla.broker.http.api.records.produce.EnvelopeFormat;
 import io.ottla.broker.http.api.records.produce.SchemaParameters;
 import io.ottla.broker.http.api.transaction.AtomicWriteSchemas.AtomicWriteRequest;
 import io.ottla.broker.http.api.transaction.AtomicWriteSchemas.AtomicWriteResponse;
-import io.ottla.broker.queue.DelayWarnings;
+import io.ottla.broker.queue.DelayLimits;
 import io.ottla.broker.records.produce.RecordResults;
 import io.ottla.broker.registry.RegistryFacade;
 import io.ottla.broker.runtime.BrokerView;
@@ -112,6 +111,7 @@ public final class AtomicWriteController {
     AtomicWriteResult result;
     try {
       command = AtomicWriteBody.parse(requestBody, request, response, cluster, registry, limits);
+      DelayLimits.check(cluster.image(), command.topics(), command.records(), cluster.recordTimeMs());
       result = writes.write(command, ApiFilter.memory(request));
     } catch (OttlaException e) {
       if (e.code().retriable() && HttpError.of(e.code()).status() == HttpServletResponse.SC_CONFLICT) {
@@ -119,8 +119,6 @@ public final class AtomicWriteController {
       }
       throw rewind.after(e, groups);
     }
-    DelayWarnings.ofProduce(cluster.image(), command.topics(), command.records(), cluster.recordTimeMs())
-        .forEach(warning -> Warnings.add(response, warning));
     if (result.replayed()) {
       response.setHeader(GuardHeaders.REPLAYED, "true");
     }

@@ -10,8 +10,7 @@ import io.ottla.broker.http.api.MediaTypes;
 import io.ottla.broker.http.api.ProduceRoute;
 import io.ottla.broker.http.api.QueryParameters;
 import io.ottla.broker.http.api.StartedInterceptor;
-import io.ottla.broker.http.api.Warnings;
-import io.ottla.broker.queue.DelayWarnings;
+import io.ottla.broker.queue.DelayLimits;
 import io.ottla.broker.records.RecordGateway;
 import io.ottla.broker.records.produce.Handling;
 import io.ottla.broker.records.produce.ProduceCommand;
@@ -100,22 +99,17 @@ public final class BodyProduceController {
     GuardHeaders guard = headers.withBody(request, ProduceRoute.ANY_BODY, body);
     if (skipping != null) {
       BodyParser.ValidLines valid = parser.parseValid(body, bodies);
-      warnOfDelays(topic, valid.records(), response);
+      DelayLimits.check(cluster.image(), topic, valid.records(), cluster.recordTimeMs());
       skipping.run(new ProduceCommand(topic, valid.records(), query.acks(), query.timeoutMs()).withEncodings(encodings)
           .withHandling(Handling.STRICT), valid.source(), guard, query.async());
       return;
     }
     List<ProducerRecord> parsed = parser.parse(body, bodies); // modifies the body
+    DelayLimits.check(cluster.image(), topic, parsed, cluster.recordTimeMs());
     ProduceCommand command = new ProduceCommand(topic, parsed, query.acks(), query.timeoutMs(), Validation.ALL_FIRST,
         null, encodings, Handling.STRICT);
     RecordResults results = RecordResults.of(guard.produce(records, command, ApiFilter.memory(request), response));
-    warnOfDelays(topic, parsed, response);
     respond(topic, results, query.async(), request, response);
-  }
-
-  private void warnOfDelays(String topic, List<ProducerRecord> records, HttpServletResponse response) {
-    DelayWarnings.ofProduce(cluster.image(), topic, records, cluster.recordTimeMs())
-        .forEach(warning -> Warnings.add(response, warning));
   }
 
   /**

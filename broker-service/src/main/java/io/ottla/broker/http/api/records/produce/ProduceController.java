@@ -6,8 +6,7 @@ import io.ottla.broker.http.api.ClientListener;
 import io.ottla.broker.http.api.GuardHeaders;
 import io.ottla.broker.http.api.MediaTypes;
 import io.ottla.broker.http.api.ProduceRoute;
-import io.ottla.broker.http.api.Warnings;
-import io.ottla.broker.queue.DelayWarnings;
+import io.ottla.broker.queue.DelayLimits;
 import io.ottla.broker.records.RecordGateway;
 import io.ottla.broker.records.produce.ProduceCommand;
 import io.ottla.broker.records.produce.ProducerRecord;
@@ -92,6 +91,7 @@ public final class ProduceController {
     memory.reserve(0);
     ProduceCommand command = new ProduceCommand(topic, parsed, query.acks(), query.timeoutMs(), Validation.SCHEMA_FIRST,
         null, format.encodings(parsed, schemas, query.textKeys()), RequestHandling.of(request));
+    DelayLimits.check(cluster.image(), topic, parsed, cluster.recordTimeMs());
     RecordResults results;
     try {
       results = RecordResults.of(guard.produce(records, command, memory, response));
@@ -102,8 +102,6 @@ public final class ProduceController {
       results =
           RecordResults.of(Collections.nCopies(parsed.size(), new RecordResult.Failed(null, e.code(), e.getMessage())));
     }
-    DelayWarnings.ofProduce(cluster.image(), topic, parsed, cluster.recordTimeMs())
-        .forEach(warning -> Warnings.add(response, warning));
     ProduceJson.countErrors(results, request);
     ProduceJson json = ProduceJson.of(results, listener);
     if (query.async() && json.failure() == null) {

@@ -3,6 +3,8 @@ package io.ottla.broker.queue;
 import io.ottla.broker.queue.core.DeliverAt;
 import io.ottla.broker.records.produce.ProducerRecord;
 import io.ottla.broker.records.produce.ProducerRecords;
+import io.ottla.common.error.ErrorCode;
+import io.ottla.common.error.OttlaException;
 import io.ottla.common.metadata.MetadataImage;
 import io.ottla.common.metadata.TopicImage;
 import io.ottla.common.metadata.queue.QueueDefinition;
@@ -11,9 +13,9 @@ import java.util.List;
 import java.util.Map;
 import java.util.function.IntFunction;
 
-/** Warns of records that retention may delete before a queue can deliver them. */
-public final class DelayWarnings {
-  private DelayWarnings() {
+/** Detects the delays after which retention may delete a record before a queue can deliver it. */
+public final class DelayLimits {
+  private DelayLimits() {
   }
 
   /** The limit for the age of a topic's records, and whether their age starts when they are appended. */
@@ -29,18 +31,24 @@ public final class DelayWarnings {
     }
   }
 
-  /** Returns the warning for a produce request, if any. Examines no record unless the topic has queues. */
-  public static List<String> ofProduce(MetadataImage image, String topic, List<ProducerRecord> records, long nowMs) {
+  /**
+   * Checks the delayed records of a produce request. Examines no record unless the topic has queues.
+   *
+   * @throws OttlaException RECORD_EXPIRED if retention may delete a record before it is due
+   */
+  public static void check(MetadataImage image, String topic, List<ProducerRecord> records, long nowMs) {
     Limit limit = limit(image, topic);
-    return limit.ageMs() == RecordLifetime.UNLIMITED ? List.of() : ofRecords(records, _ -> limit, nowMs);
+    if (limit.ageMs() != RecordLifetime.UNLIMITED) {
+      check(records, _ -> limit, nowMs);
+    }
   }
 
   /** @param topics the topic of each record */
-  public static List<String> ofProduce(MetadataImage image, List<String> topics, List<ProducerRecord> records,
-      long nowMs) {
-    Map<String, Limit> limits = new HashMap<>();
-    return image.queues().isEmpty() ? List.of()
-        : ofRecords(records, index -> limits.computeIfAbsent(topics.get(index), topic -> limit(image, topic)), nowMs);
+  public static void check(MetadataImage image, List<String> topics, List<ProducerRecord> records, long nowMs) {
+    if (!image.queues().isEmpty()) {
+      Map<String, Limit> limits = new HashMap<>();
+      check(records, index -> limits.computeIfAbsent(topics.get(index), topic -> limit(image, topic)), nowMs);
+    }
   }
 
   private static Limit limit(MetadataImage image, String name) {
@@ -50,17 +58,17 @@ public final class DelayWarnings {
         : Limit.of(image, topic, queues.stream().allMatch(QueueDefinition::holdsRetention));
   }
 
-  private static List<String> ofRecords(List<ProducerRecord> given, IntFunction<Limit> limits, long nowMs) {
+  private static void check(List<ProducerRecord> given, IntFunction<Limit> limits, long nowMs) {
     ProducerRecords records = ProducerRecords.of(given);
     for (int i = 0; i < records.size(); i++) {
       Limit limit = limits.apply(i);
       long timestamp = limit.appendTime() || records.timestamp(i) < 0 ? nowMs : records.timestamp(i);
-      long ageMs = Math.max(nowMs, DeliverAt.of(records.headers(i))) - timestamp;
-      if (ageMs > limit.ageMs()) {
-        return List.of("Record " + i + " of the request is " + ageMs + limit.consequence());
+      long dueMs = DeliverAt.of(records.headers(i));
+      if (dueMs > nowMs && dueMs - timestamp > limit.ageMs()) {
+        throw ErrorCode.RECORD_EXPIRED.exception("Record " + i + " of the request is " + (dueMs - timestamp)
+            + limit.consequence() + " No record was written. Shorten the delay, or raise retention.ms.");
       }
     }
-    return List.of();
   }
 
   /** @param ageMs the highest age that a released record will have at its next delivery */
