@@ -209,7 +209,7 @@ test('a tail shows records without an id only once, although a new connection re
 });
 
 test('a draft uses base64 for bytes that its controls would change', () => {
-  const headers = [{ key: 'h', value: base64('a\nb') }];
+  const headers = [{ key: 'h', value: base64('a\nb'), value_encoding: 'base64' }];
   const draft = draftOf({ key: '', value: base64('a\r\nb'), headers });
   assert.deepEqual(JSON.parse(toRequest(draft).body).records, [{ key: '', value: base64('a\r\nb'), headers }]);
   assert.deepEqual([draft.key.encoding, draft.value.encoding, draft.headers[0].encoding], Array(3).fill('base64'));

@@ -1,6 +1,5 @@
 package io.ottla.cli.consume;
 
-import com.fasterxml.jackson.core.JsonGenerator;
 import com.fasterxml.jackson.core.JsonParser;
 import com.fasterxml.jackson.core.JsonToken;
 import com.fasterxml.jackson.databind.DeserializationFeature;
@@ -10,8 +9,8 @@ import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.ottla.cli.client.Reply;
 import io.ottla.cli.terminal.CommandFailure;
 import io.ottla.cli.terminal.Json;
+import io.ottla.formats.text.Utf8;
 import java.io.IOException;
-import java.io.StringWriter;
 import java.util.ArrayList;
 import java.util.Base64;
 import java.util.List;
@@ -33,10 +32,9 @@ record FetchedRecord(String topic, int partition, long offset, @Nullable Long ti
 
   /** Converts an element of a page, or a record event of a live tail. */
   static FetchedRecord of(JsonNode json) {
-    JsonNode headers = json.path("headers");
     return new FetchedRecord(json.path("topic").asText(), json.path("partition").asInt(),
         json.path("offset").asLong(), json.has("timestamp") ? json.path("timestamp").asLong() : null,
-        decode(json.path("key")), decode(json.path("value")), headers.isEmpty() ? null : Json.compact(headers),
+        decode(json.path("key")), decode(json.path("value")), compactHeaders(json.path("headers")),
         Decoding.of(json, "key"), Decoding.of(json, "value"));
   }
 
@@ -83,7 +81,7 @@ record FetchedRecord(String topic, int partition, long offset, @Nullable Long ti
         case "timestamp" -> timestamp = json.getValueAsLong();
         case "key" -> key = isText ? Base64.getDecoder().decode(json.getText()) : null;
         case "value" -> value = isText ? Base64.getDecoder().decode(json.getText()) : null;
-        case "headers" -> headers = compactHeaders(json);
+        case "headers" -> headers = compactHeaders(MEMBERS.readTree(json));
         default -> others.set(name, MEMBERS.readTree(json));
       }
       json.skipChildren();
@@ -92,11 +90,13 @@ record FetchedRecord(String topic, int partition, long offset, @Nullable Long ti
         others.isEmpty() ? null : Decoding.of(others, "key"), others.isEmpty() ? null : Decoding.of(others, "value"));
   }
 
-  private static @Nullable String compactHeaders(JsonParser json) throws IOException {
-    StringWriter text = new StringWriter();
-    try (JsonGenerator copy = Json.mapper().createGenerator(text)) {
-      copy.copyCurrentStructure(json);
+  /** Returns the headers as the auto format has them, in which a value that is not UTF-8 names its encoding. */
+  private static @Nullable String compactHeaders(JsonNode headers) {
+    for (JsonNode header : headers) {
+      byte[] value = decode(header.path("value"));
+      if (value != null && !Utf8.isValid(value))
+        ((ObjectNode) header).put("value_encoding", "base64");
     }
-    return text.toString().startsWith("[{") ? text.toString() : null;
+    return headers.isEmpty() ? null : Json.compact(headers);
   }
 }

@@ -1,5 +1,7 @@
 package io.ottla.cli.produce;
 
+import static io.ottla.formats.text.Utf8.isValid;
+
 import com.fasterxml.jackson.core.JsonFactory;
 import com.fasterxml.jackson.core.JsonParser;
 import com.fasterxml.jackson.core.JsonProcessingException;
@@ -356,7 +358,15 @@ public final class RecordLineParser {
     if (key == null) {
       throw new BadLine(line, "a header has no key");
     }
-    return header(key, value, encoding == null ? "base64" : encoding);
+    Header header = header(key, value, encoding == null ? "base64" : encoding);
+    byte[] bytes = header.value();
+    // Many words, such as "paid", are also valid base64. The backups of older releases name no encoding.
+    if (encoding == null && !fromBackup && bytes != null && !isValid(bytes)) {
+      throw new BadLine(line, "a header value is not UTF-8 in base64",
+          "add \"value_encoding\":\"text\" to the header to send text, or \"value_encoding\":\"base64\" for "
+              + "binary data");
+    }
+    return header;
   }
 
   private Header header(String key, @Nullable String value, String encoding) throws BadLine {

@@ -11,6 +11,7 @@ import io.ottla.cli.client.Reply;
 import io.ottla.cli.terminal.CommandFailure;
 import io.ottla.cli.terminal.Json;
 import io.ottla.formats.json.StoredAs;
+import io.ottla.formats.text.Utf8;
 import java.io.IOException;
 import java.io.StringWriter;
 import java.net.URI;
@@ -135,8 +136,13 @@ final class RecordLineTest {
         json.writeNumberField("timestamp", fetched.path("timestamp").asLong());
       reference(json, "key", fetched.path("key"));
       reference(json, "value", fetched.path("value"));
-      if (!fetched.path("headers").isEmpty())
-        json.writeObjectField("headers", fetched.path("headers"));
+      JsonNode headers = fetched.path("headers").deepCopy();
+      for (JsonNode header : headers) {
+        if (header.path("value").isTextual() && !Utf8.isValid(header.path("value").binaryValue()))
+          ((ObjectNode) header).put("value_encoding", "base64");
+      }
+      if (!headers.isEmpty())
+        json.writeObjectField("headers", headers);
       json.writeEndObject();
     }
     return line + "\n";

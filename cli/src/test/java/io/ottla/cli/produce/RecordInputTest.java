@@ -63,6 +63,7 @@ class RecordInputTest {
       {"value":1,"headers":"trace=abc"}                     | must be an array or an object
       {"value":1,"headers":[{"value":"eA=="}]}              | has no key
       {"value":1,"headers":[{"key":"a","value":"no way!"}]} | not valid base64
+      {"value":1,"headers":[{"key":"a","value":"paid"}]}    | not UTF-8 in base64
       {"value":1} {"value":2}                               | there is more text
       {"topic":"o"}                                         | neither a key nor a value
       """)
@@ -76,6 +77,15 @@ class RecordInputTest {
         "[".repeat(1000) + "]".repeat(1000)}) {
       assertThat(parse("{\"value\":" + value + ",\"key\":null}").values()).containsExactly(value);
       assertThat(parse("{\"key\":null, \"value\": " + value + " }").values()).containsExactly(value);
+    }
+  }
+
+  @Test
+  void aBinaryHeaderNeedsItsEncodingExceptInABackup() {
+    String start = "{\"key\":null,\"value\":1,\"headers\":[{\"key\":\"a\",\"value\":\"/w==\"";
+    for (Parsed parsed : new Parsed[] {parse(start + ",\"value_encoding\":\"base64\"}]}"),
+        Parsed.of(start + "}]}\n", InputOptions.BACKUP, false)}) {
+      assertThat(parsed.records().getFirst().headers().getFirst().value()).containsExactly(0xff);
     }
   }
 

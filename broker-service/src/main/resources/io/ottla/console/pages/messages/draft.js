@@ -155,7 +155,7 @@ function encodeHeaders(headers) {
       return isBlank ? [] : { key: header.name, value: header.text, value_encoding: 'text' };
     }
     const value = header.encoding === 'null' ? null : base64Of(header, `header-${i}`, `The value of header ${i + 1}`);
-    return /** @type {object} */ ({ key: header.name, value });
+    return /** @type {object} */ ({ key: header.name, value, value_encoding: 'base64' });
   });
 }
 

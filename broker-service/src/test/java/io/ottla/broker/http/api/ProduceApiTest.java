@@ -117,6 +117,27 @@ class ProduceApiTest {
   }
 
   @Test
+  void aBinaryHeaderNeedsItsEncodingOnlyInOttlasOwnMediaType() throws Exception {
+    String header = "\"value\":1,\"headers\":[{\"key\":\"type\",\"value\":\"paid\"";
+    HttpResponse<String> word =
+        ApiServer.post("/topics/orders", "application/json", "{\"records\":[{" + header + "}]}]}");
+    assertThat(word.statusCode()).isEqualTo(400);
+    assertThat(word.body()).contains("value_encoding");
+
+    Header binary = new Header("type", new byte[] {(byte) 0xa5, (byte) 0xa8, (byte) 0x9d});
+    assertThat(onlyRecord("application/json", header + ",\"value_encoding\":\"base64\"}]").headers())
+        .containsExactly(binary);
+    assertThat(onlyRecord("application/vnd.kafka.json.v2+json", header + "}]").headers()).containsExactly(binary);
+    for (String format : List.of("auto", "binary")) {
+      String read = ApiServer.get("/topics/orders/partitions/0/records/0?format=" + format).body();
+      assertThat(onlyRecord("application/json", read.substring(1, read.length() - 1)).headers()).as(read)
+          .containsExactly(binary);
+    }
+    assertThat(ApiServer.get("/topics/orders/partitions/0/records?offset=earliest", BINARY).body())
+        .contains("{\"key\":\"type\",\"value\":\"paid\"}");
+  }
+
+  @Test
   void headersCanBeText() throws Exception {
     List<Header> expected = List.of(new Header("trace", "abc-1".getBytes(UTF_8)), new Header("none", null),
         new Header("count", "3".getBytes(UTF_8)));

@@ -52,8 +52,8 @@ public final class RecordSchemas {
       int partition, long offset,
       @Schema(description = "For a malformed search filter: the index of the first wrong character.") int position,
       @Schema(description = "With status 410 of the metadata log: the index of its first entry.") long logStartIndex,
-      @Schema(
-          description = "With 42211 or 42215 of an atomic write: the first invalid records.") List<SchemaViolation> errors,
+      @Schema(description = "With 42211 or 42215 of an atomic write: the first invalid "
+          + "records.") List<SchemaViolation> errors,
       @Schema(description = "If no receipt was accepted: the result of each one.") List<Object> results) {}
 
   @Schema(description = "The request has failed, or its outcome is unknown. `offsets` is present if the records "
@@ -97,7 +97,8 @@ public final class RecordSchemas {
 
   @Required("key")
   record ProducedHeader(String key, @Nullable String value, @Schema(allowableValues = {"base64", "text"},
-      defaultValue = "base64", description = "The encoding of `value`.") String valueEncoding){}
+      description = "The encoding of `value`. The default is base64, which with `application/json` must decode to "
+          + "UTF-8.") String valueEncoding){}
 
   @ApiDoc(example = "{'offsets':[{'partition':0,'offset':42,'error_code':null,'error':null}],"
       + "'key_schema_id':null,'value_schema_id':null}")
@@ -144,7 +145,9 @@ public final class RecordSchemas {
       @Schema(description = DECODED) String valueDecoded) {}
 
   @Required("key")
-  record RecordHeader(String key, @Schema(description = "Base64.") @Nullable String value) {}
+  record RecordHeader(String key, @Schema(description = "Base64.") @Nullable String value,
+      @Schema(allowableValues = "base64",
+          description = "Marks a value that is not UTF-8. Absent in the proxies' formats.") String valueEncoding) {}
 
   /** Returns the type with the fields of a request schema that annotations refer to by name. */
   public static Class<?> typeOf(String reference) {

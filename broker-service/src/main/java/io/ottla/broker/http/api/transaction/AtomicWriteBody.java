@@ -17,7 +17,6 @@ import io.ottla.broker.http.api.records.produce.EnvelopeFormat;
 import io.ottla.broker.http.api.records.produce.ProduceParameters;
 import io.ottla.broker.http.api.records.produce.ProduceParser;
 import io.ottla.broker.http.api.records.produce.RecordDelays;
-import io.ottla.broker.http.api.records.produce.RequestHandling;
 import io.ottla.broker.http.api.records.produce.SchemaOptions;
 import io.ottla.broker.records.produce.ProduceGuard;
 import io.ottla.broker.records.produce.ProducerRecord;
@@ -92,7 +91,7 @@ final class AtomicWriteBody implements AtomicFields {
         ProduceParser.parseAtomic(body, format, query.textKeys(), limits.maxRecords(), fields, memory);
     memory.reserve(0);
     return new AtomicWriteCommand(fields.topics, records, fields.commit, query.timeoutMs(), identity,
-        format.encodings(records, schemas, query.textKeys()), RequestHandling.of(request));
+        format.encodings(records, schemas, query.textKeys()), format.handling(request));
   }
 
   @Override

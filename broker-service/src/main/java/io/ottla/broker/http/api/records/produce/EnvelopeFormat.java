@@ -5,6 +5,7 @@ import com.fasterxml.jackson.core.JsonToken;
 import io.ottla.broker.http.api.EmbeddedFormat;
 import io.ottla.broker.http.api.MediaTypes;
 import io.ottla.broker.http.api.QueryParameters;
+import io.ottla.broker.records.produce.Handling;
 import io.ottla.broker.records.produce.ProducerRecord;
 import io.ottla.broker.records.produce.ProducerRecords;
 import io.ottla.broker.records.typed.Encoding;
@@ -103,6 +104,23 @@ public final class EnvelopeFormat {
   /** Returns whether a record may have the fields that a read in the auto or the binary format returns. */
   boolean acceptsReadRecords() {
     return own || embedded == EmbeddedFormat.BINARY;
+  }
+
+  /** Returns whether a header that is not UTF-8 must name its encoding. */
+  boolean declaresBinaryHeaders() {
+    return own;
+  }
+
+  /**
+   * Returns the request's handling. The CLI and the console also use the media types of the REST proxies, and select
+   * their handling with the preference of RFC 7240, which a broker of release 0.4.0 ignores.
+   */
+  public Handling handling(HttpServletRequest request) {
+    return own ? Handling.STRICT : switch (request.getHeader("Prefer")) {
+      case "handling=strict" -> Handling.STRICT;
+      case "handling=lenient" -> Handling.LENIENT;
+      case null, default -> Handling.STANDARD;
+    };
   }
 
   RecordInputs inputs() {

@@ -1,5 +1,7 @@
 package io.ottla.broker.http.api.records.produce;
 
+import static io.ottla.formats.text.Utf8.isValid;
+
 import com.fasterxml.jackson.core.JsonParser;
 import com.fasterxml.jackson.core.JsonToken;
 import io.ottla.common.error.OttlaException;
@@ -9,6 +11,7 @@ import java.io.IOException;
 import java.util.ArrayList;
 import java.util.Base64;
 import java.util.List;
+import java.util.Objects;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
@@ -19,10 +22,16 @@ import org.jspecify.annotations.Nullable;
  */
 public final class HeaderFields {
   private final JsonParser json;
+  private final boolean declaresBinary;
   private final Function<String, OttlaException> error;
 
-  public HeaderFields(JsonParser json, Function<String, OttlaException> error) {
+  /**
+   * @param declaresBinary whether base64 that does not decode to UTF-8 needs {@code "value_encoding":"base64"}, because
+   *     many words, such as "paid", are also valid base64
+   */
+  public HeaderFields(JsonParser json, boolean declaresBinary, Function<String, OttlaException> error) {
     this.json = json;
+    this.declaresBinary = declaresBinary;
     this.error = error;
   }
 
@@ -58,7 +67,7 @@ public final class HeaderFields {
   private Header header() throws IOException {
     String key = null;
     String value = null;
-    String encoding = "base64";
+    String encoding = null;
     for (String name = json.nextFieldName(); name != null; name = json.nextFieldName()) {
       JsonToken token = json.nextToken();
       switch (name) {
@@ -76,7 +85,12 @@ public final class HeaderFields {
     if (key == null) {
       throw error.apply("A header has no 'key'");
     }
-    return new Header(key, value == null ? null : bytes(value, encoding));
+    byte[] bytes = value == null ? null : bytes(value, Objects.requireNonNullElse(encoding, "base64"));
+    if (declaresBinary && encoding == null && bytes != null && !isValid(bytes)) {
+      throw error.apply("A header value is not UTF-8 in base64 (add \"value_encoding\":\"text\" to send text, or "
+          + "\"value_encoding\":\"base64\" to send binary data)");
+    }
+    return new Header(key, bytes);
   }
 
   private byte[] bytes(String value, String encoding) {

@@ -90,7 +90,7 @@ public final class ProduceController {
         listener.allowsRepeatedPartition(), limits.maxRecords(), new RecordDelays(cluster, topic), memory);
     memory.reserve(0);
     ProduceCommand command = new ProduceCommand(topic, parsed, query.acks(), query.timeoutMs(), Validation.SCHEMA_FIRST,
-        null, format.encodings(parsed, schemas, query.textKeys()), RequestHandling.of(request));
+        null, format.encodings(parsed, schemas, query.textKeys()), format.handling(request));
     DelayLimits.check(cluster.image(), topic, parsed, cluster.recordTimeMs());
     RecordResults results;
     try {

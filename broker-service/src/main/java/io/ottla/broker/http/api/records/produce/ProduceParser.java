@@ -201,7 +201,8 @@ public final class ProduceParser {
             wasRead && token == JsonToken.VALUE_NUMBER_INT ? storedTimestamp(json) : timestamp(json, token, name);
         case "delay_ms" -> delayMs = delay(json, token);
         case "deliver_at" -> deliverAtMs = timestamp(json, token, name);
-        case "headers" -> headers = new HeaderFields(json, this::malformed).read(token);
+        case "headers" ->
+            headers = new HeaderFields(json, envelope.declaresBinaryHeaders(), this::malformed).read(token);
         default -> {
           if (atomic != null && name.equals("topic")) {
             atomic.readTopic(json);

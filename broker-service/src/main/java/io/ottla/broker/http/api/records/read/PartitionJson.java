@@ -41,6 +41,8 @@ public final class PartitionJson {
   private final boolean exactValues;
   /** Whether a key is a string, which has an encoding only if it is base64. */
   private final boolean stringKeys;
+  /** Whether a header that is not UTF-8 names its encoding, which a produce request in JSON requires. */
+  private final boolean declaresBinaryHeaders;
   /** The results for the leading records that belong to the page, or null if no record is decoded. */
   private final @Nullable List<DecodedRecord> decoded;
   private int shown;
@@ -59,6 +61,7 @@ public final class PartitionJson {
     this.exactValues = exactValues;
     this.records = part.records();
     this.format = format.embedded();
+    this.declaresBinaryHeaders = this.format == EmbeddedFormat.AUTO || format.declaresBase64();
     this.stringKeys = format.hasStringKeys(topic);
     this.opening = new JsonBytes(0).raw(TOPIC).string(topic).raw(KEY).toString().getBytes(StandardCharsets.UTF_8);
     this.beforeOffset = JsonBytes
@@ -253,7 +256,7 @@ public final class PartitionJson {
     out.raw(bytes, from, end);
   }
 
-  private static void headers(JsonBytes out, List<Header> headers) {
+  private void headers(JsonBytes out, List<Header> headers) {
     out.raw(HEADERS);
     boolean first = true;
     for (Header header : headers) {
@@ -267,6 +270,9 @@ public final class PartitionJson {
         out.nullValue();
       } else {
         out.base64(value);
+        if (declaresBinaryHeaders && !Utf8.isValid(value)) {
+          out.raw(VALUE_ENCODING).string(StoredAs.BASE64.encoding());
+        }
       }
       out.raw('}');
     }

@@ -55,7 +55,8 @@ public final class RawRecordController {
       description = """
       The body is the record's value, byte for byte, and the Content-Type is the record's header `content-type`. The \
       response has the record's headers as `Record-Header-<name>`, or as `Record-Base64-Header-<name>` if they are \
-      not printable ASCII, and its CloudEvents attributes as `ce-<name>`. A browser runs no scripts in a stored page.""")
+      not printable ASCII, and its CloudEvents attributes as `ce-<name>`. A browser runs no scripts in a stored \
+      page.""")
   @Parameter(name = "format", in = ParameterIn.QUERY,
       description = "Returns the whole record as a JSON object, with its key and value in this encoding.",
       schema = @Schema(implementation = String.class, allowableValues = {"auto", "json", "text", "binary"}))

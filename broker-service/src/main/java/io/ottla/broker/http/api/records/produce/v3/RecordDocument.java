@@ -193,6 +193,6 @@ record RecordDocument(@Nullable String id, Part key, Part value, @Nullable Produ
 
   private static List<Header> headers(byte[] json) {
     return JsonInput.read(json,
-        parser -> new HeaderFields(parser, what -> rejected(what + ".")).read(parser.nextToken()));
+        parser -> new HeaderFields(parser, false, what -> rejected(what + ".")).read(parser.nextToken()));
   }
 }
