@@ -60,7 +60,7 @@ public final class RunOptions {
   boolean open;
   @Option(names = "--upgrade-from", description = "With ROLLING: the built checkout of the last release.")
   @Nullable
-  Path upgradeFrom;
+  public Path upgradeFrom;
   @Option(names = "--small-disks", description = "Each node has a file system of its own, which DISK_FULL fills.")
   public boolean smallDisks;
   @Option(names = "--flush-delay", description = "Delays the flushes of all nodes throughout, in milliseconds.")

@@ -19,9 +19,12 @@ final class Archivist {
   private final Bank bank;
   private final String name;
   private final Random random;
+  private final boolean upgrading;
   private String pollId = "0";
 
-  Archivist(Bank bank, String name, Random random) {
+  /** @param upgrading whether a broker may run 0.4.0, which does not rewind the consumer of a rejected write */
+  Archivist(Bank bank, String name, Random random, boolean upgrading) {
+    this.upgrading = upgrading;
     this.bank = bank;
     this.name = name;
     this.random = random;
@@ -45,7 +48,7 @@ final class Archivist {
         continue;
       }
       switch (random.nextInt(20)) {
-        case 0 -> post("/instances/" + name + "/positions/committed", "{}", 204); // abandons the records
+        case 0 -> rewind(); // abandons the records
         case 1 -> copy(poll.body(), FALSE_CONDITION); // the broker rejects the write, and rewinds the consumer
         default -> copy(poll.body(), "");
       }
@@ -69,10 +72,17 @@ final class Archivist {
       Bank.Response response = bank.write(body, random, "Idempotency-Key", key);
       if (response.status() == 200
           || (response.status() == 409 && !TEMPORARY.contains(response.body().path("error_code").asInt()))) {
+        if (upgrading && response.status() != 200) {
+          rewind();
+        }
         return;
       }
       Bank.backOff(random);
     }
+  }
+
+  private void rewind() throws InterruptedException {
+    post("/instances/" + name + "/positions/committed", "{}", 204);
   }
 
   private void post(String path, String body, Integer... expected) throws InterruptedException {

@@ -59,7 +59,8 @@ final class AtomicWritesWorkload implements Workload {
     bank.transfer(number, random);
     if (JOINS.contains(number)) {
       String name = "archivist-" + number;
-      threads.start(name, choices -> new Archivist(bank, name, choices).run(() -> {
+      boolean upgrading = context.run().options().upgradeFrom != null;
+      threads.start(name, choices -> new Archivist(bank, name, choices, upgrading).run(() -> {
         threads.pace(choices, 1_500);
         return !threads.isRunning();
       }));
