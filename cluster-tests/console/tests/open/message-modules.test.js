@@ -125,6 +125,12 @@ test('a line of NDJSON keeps the bytes of the value', () => {
   assert.equal(valueOf([255]), '"/w==","value_encoding":"base64"');
 });
 
+test('a line of NDJSON names the encoding of a header that is not UTF-8', () => {
+  const headers = ['é', [255], null].map((data) => ({ key: 'h', value: data && base64(data) }));
+  const line = JSON.parse(toLine({ topic: 't', key: null, value: null, partition: 0, headers }));
+  assert.deepEqual(line.headers, [headers[0], { ...headers[1], value_encoding: 'base64' }, headers[2]]);
+});
+
 test('starts and positions are parsed', () => {
   assert.deepEqual(parseStart('-100'), { kind: 'offset', value: -100 });
   assert.deepEqual(parseStart('2026-11-22T10:00Z'), { kind: 'time', value: Date.UTC(2026, 10, 22, 10) });

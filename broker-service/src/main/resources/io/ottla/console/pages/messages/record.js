@@ -135,6 +135,9 @@ function member(name, base64) {
 export function toLine({ topic, partition, offset, timestamp, key, value, headers }, textKeys = false) {
   const text = textKeys && key !== null ? decodeUtf8(fromBase64(key)) : null;
   const keyMember = text === null ? member('key', key) : `"key":${JSON.stringify(text)}`;
-  const rest = JSON.stringify({ partition, offset, timestamp, headers }).slice(1);
+  const declared = headers?.map((header) =>
+    header.value && decodeUtf8(fromBase64(header.value)) === null ? { ...header, value_encoding: 'base64' } : header,
+  );
+  const rest = JSON.stringify({ partition, offset, timestamp, headers: declared }).slice(1);
   return `{"topic":${JSON.stringify(topic)},${keyMember},${member('value', value)},${rest}\n`;
 }
