@@ -62,7 +62,8 @@ class RegistryAccessApiTest {
     for (String request : List.of("GET /schemas/ids/3", "GET " + MONEY_PATH + "/versions/2",
         "GET " + MONEY_PATH + "/versions", "POST /subjects/b1-value/versions", "DELETE /subjects/b1-value",
         "DELETE /config/b1-value", "DELETE /mode")) {
-      assertThat(call("bob", request, body("'int'", ""))).as(request).isEqualTo(DENIED);
+      assertThat(call("bob", request, request.startsWith("POST") ? body("'int'", "") : "")).as(request)
+          .isEqualTo(DENIED);
     }
   }
 
