@@ -2,6 +2,7 @@ package io.ottla.cli;
 
 import static com.github.tomakehurst.wiremock.client.WireMock.aResponse;
 import static com.github.tomakehurst.wiremock.client.WireMock.delete;
+import static com.github.tomakehurst.wiremock.client.WireMock.equalTo;
 import static com.github.tomakehurst.wiremock.client.WireMock.equalToJson;
 import static com.github.tomakehurst.wiremock.client.WireMock.get;
 import static com.github.tomakehurst.wiremock.client.WireMock.jsonResponse;
@@ -10,6 +11,7 @@ import static com.github.tomakehurst.wiremock.client.WireMock.okJson;
 import static com.github.tomakehurst.wiremock.client.WireMock.patch;
 import static com.github.tomakehurst.wiremock.client.WireMock.post;
 import static com.github.tomakehurst.wiremock.client.WireMock.postRequestedFor;
+import static com.github.tomakehurst.wiremock.client.WireMock.urlEqualTo;
 import static com.github.tomakehurst.wiremock.client.WireMock.urlPathEqualTo;
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -25,12 +27,14 @@ import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Commands that change topics, partitions and brokers: what they ask for, what they say, and how they exit. */
 class MaintenanceCommandsTest {
@@ -175,6 +179,34 @@ class MaintenanceCommandsTest {
     assertThat(run("configs", "alter").exitCode()).isEqualTo(ExitCode.USAGE);
     answers(post(urlPathEqualTo(alter)), refused(404, 404, "Config a cannot be found."));
     assertThat(run("configs", "alter", "--config", "a=1", "--dry-run").exitCode()).isEqualTo(ExitCode.NOT_FOUND);
+  }
+
+  @Test
+  void deletingATopicWantsItsNameTyped() {
+    answers(get(urlPathEqualTo("/topics/t")), okJson("{}"));
+    Outcome outcome = SERVER.run(new Cli(home).onTerminal().input("u\n"), "topics", "delete", "t");
+    assertThat(outcome.exitCode()).isEqualTo(ExitCode.FAILED);
+    assertThat(outcome.err()).contains("nothing was changed");
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"topics delete t", "topics delete-records t --before-offset 20"})
+  void aDeletionSparesATopicThatIsRecreatedDuringThePrompt(String command) {
+    String topic = "{\"partitions\":[{\"partition\":0}]}";
+    answers(get(urlPathEqualTo("/topics/t")).inScenario("topic").whenScenarioStateIs(Scenario.STARTED)
+        .willSetStateTo("re-created"), okJson(topic).withHeader("Topic-Id", "old"));
+    answers(get(urlPathEqualTo("/topics/t")).inScenario("topic").whenScenarioStateIs("re-created"),
+        okJson(topic).withHeader("Topic-Id", "new"));
+    answers(get(urlPathEqualTo("/topics/t/partitions/0/offsets")), okJson("{\"end_offset\":50}"));
+    for (MappingBuilder deletion : List.of(delete(urlPathEqualTo(TOPIC)),
+        post(urlPathEqualTo(TOPIC + "/partitions/0/records:delete")))) {
+      answers(deletion.withQueryParam("topic_id", equalTo("old")), refused(404, 40403, "Another id."));
+    }
+    answers(delete(urlEqualTo(TOPIC)), noContent());
+    answers(post(urlEqualTo(TOPIC + "/partitions/0/records:delete")), okJson("{}"));
+    Outcome outcome = SERVER.run(new Cli(home).onTerminal().input("t\n"), command.split(" "));
+    assertThat(outcome.exitCode()).as(outcome.err()).isEqualTo(ExitCode.CONFLICT);
+    assertThat(outcome.err()).contains("topic t has been re-created");
   }
 
   @Test

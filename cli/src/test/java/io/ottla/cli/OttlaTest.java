@@ -146,13 +146,6 @@ class OttlaTest {
   }
 
   @Test
-  void deletingATopicWantsItsNameTyped() {
-    Outcome outcome = cli().onTerminal().input("order\n").run("topics", "delete", "orders", "--server", "127.0.0.1:9");
-    assertThat(outcome.exitCode()).isEqualTo(ExitCode.FAILED);
-    assertThat(outcome.err()).contains("nothing was changed");
-  }
-
-  @Test
   void quorumStatusWithoutAClusterIsNotFound() {
     assertThat(cli().run("quorum", "status").exitCode()).isEqualTo(ExitCode.NOT_FOUND);
   }

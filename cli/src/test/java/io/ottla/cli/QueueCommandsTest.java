@@ -211,6 +211,8 @@ class QueueCommandsTest {
 
   @Test
   void thePromptOfATopicsDeletionNamesTheQueuesThatUseTheTopic() {
+    SERVER.answer("/topics/t", "{}");
+    SERVER.answer("/topics/d", "{}");
     assertThat(SERVER.run(new Cli(home).onTerminal().input("no\n"), "topics", "delete", "t").err())
         .contains("also deletes queue q, queue r.");
     assertThat(SERVER.run(new Cli(home).onTerminal().input("no\n"), "topics", "delete", "d").err())

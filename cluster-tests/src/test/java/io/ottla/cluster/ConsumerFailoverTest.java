@@ -91,7 +91,7 @@ class ConsumerFailoverTest {
       assertThat(all).allSatisfy(front -> assertThat(front.groups().groups())
           .containsExactly(new GroupDescription.Summary(GROUP, GroupDescription.State.STABLE, false)));
       pollUntil(seen, 100, settings, all);
-      first.records().deleteRecords("orders", 1, 10);
+      first.records().deleteRecords("orders", 1, 10, null);
       for (BrokerFront front : all) {
         Waiting.until("the readable ranges are known", InProcessCluster.PATIENCE,
             () -> front.records().ranges("orders", List.of(0, 1), HeldMemory.unlimited())

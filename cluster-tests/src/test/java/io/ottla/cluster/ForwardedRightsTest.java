@@ -130,7 +130,7 @@ class ForwardedRightsTest {
           + "there").isOne();
       refuses(() -> front.as(ALICE).records()
           .read(new ReadCommand("orders", 0, OffsetSpec.earliest(), 1_000, 1, 10, 0, null), HeldMemory.unlimited()));
-      refuses(() -> front.as(ALICE).records().deleteRecords("orders", 0, 1));
+      refuses(() -> front.as(ALICE).records().deleteRecords("orders", 0, 1, null));
       noted("User:alice", "DELETE", "TOPIC:orders");
 
       refuses(() -> front.as(ALICE).admin().administer(new DeleteTopicRequest("orders")));

@@ -135,10 +135,12 @@ public final class Maintenance {
   }
 
   /** Deletes a partition's records before an offset, and returns the new log start offset. */
-  public long deleteRecords(Partition partition, long beforeOffset) {
+  public long deleteRecords(Partition partition, @Nullable String topicId, long beforeOffset) {
     String path = topicPath(partition.topic()) + "/partitions/" + partition.number() + "/records:delete";
-    return checked(client.write("POST", path, Json.object().put("before_offset", beforeOffset)), partition.topic())
-        .json().path("log_start_offset").asLong();
+    Reply reply =
+        client.write("POST", path + Topics.idQuery(topicId), Json.object().put("before_offset", beforeOffset));
+    new Topics(client).rejectIfRecreated(reply, partition.topic(), topicId);
+    return checked(reply, partition.topic()).json().path("log_start_offset").asLong();
   }
 
   // ---- brokers

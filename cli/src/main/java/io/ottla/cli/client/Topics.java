@@ -12,6 +12,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.OptionalInt;
+import org.jspecify.annotations.Nullable;
 
 /** A client for the topic operations of the REST API. */
 public final class Topics {
@@ -43,6 +44,19 @@ public final class Topics {
   /** Returns the topic's partitions, leaders, replicas and effective configuration. Fails if it does not exist. */
   public JsonNode describe(String name) {
     return description(name).json();
+  }
+
+  /**
+   * A topic as {@link #describe} returns it, and its id.
+   *
+   * @param id null if the broker does not report it
+   */
+  public record Identified(JsonNode json, @Nullable String id) {}
+
+  /** Describes a topic before a deletion. Fails if it does not exist. */
+  public Identified identify(String name) {
+    Reply reply = description(name);
+    return new Identified(reply.json(), reply.headers().firstValue("Topic-Id").orElse(null));
   }
 
   /** A topic as {@link #describe} returns it, its typed parts, and whether its keys are text. */
@@ -144,10 +158,30 @@ public final class Topics {
 
   /** Deletes the topic and its records. Fails with "not found" if the topic does not exist. */
   public void delete(String name) {
-    Reply reply = client.write("DELETE", topicsPath() + "/" + ClusterClient.segment(name), "");
+    delete(name, null);
+  }
+
+  /** Deletes the topic, unless {@code id} is not null and the topic has been re-created with another id. */
+  public void delete(String name, @Nullable String id) {
+    Reply reply = client.write("DELETE", topicsPath() + "/" + ClusterClient.segment(name) + idQuery(id), "");
+    rejectIfRecreated(reply, name, id);
     if (reply.status() == 404)
       throw notFound(name);
     ClusterClient.checked(reply);
+  }
+
+  static String idQuery(@Nullable String id) {
+    return id == null ? "" : "?topic_id=" + ClusterClient.segment(id);
+  }
+
+  /** The API uses the same error code for a missing topic as for one with another id. */
+  void rejectIfRecreated(Reply deletion, String name, @Nullable String id) {
+    if (id != null && deletion.status() == 404
+        && client.read("/topics/" + ClusterClient.segment(name), ClusterClient.V2)
+            .headers().firstValue("Topic-Id").filter(current -> !current.equals(id)).isPresent()) {
+      throw new CommandFailure(ExitCode.CONFLICT, "topic " + name + " has been re-created; the new topic is unchanged",
+          "check the new topic with `ottla topics describe " + Shell.quoted(name) + "`");
+    }
   }
 
   public boolean exists(String name) {

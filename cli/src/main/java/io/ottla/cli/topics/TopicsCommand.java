@@ -348,12 +348,14 @@ public final class TopicsCommand extends CommandGroup {
 
     @Override
     public Integer call() {
+      // The topic may be re-created while the prompt waits.
+      String id = !yes && console().terminals().in() ? new Topics(client()).identify(topic).id() : null;
       if (!yes) {
         Confirmation.require(console(), topic, "not deleting " + topic,
             "This permanently deletes " + topic + " and its records."
                 + (console().terminals().in() ? DependentQueues.describe(client(), topic) : ""));
       }
-      new Topics(client()).delete(topic);
+      new Topics(client()).delete(topic, id);
       console().print("deleted " + topic);
       return ExitCode.OK;
     }

@@ -55,7 +55,10 @@ final class TopicsDeleteRecordsCommand extends ClientCommand {
   @Override
   public Integer call() {
     ClusterClient client = client();
-    List<Deletion> deletions = deletions(new Topics(client));
+    Topics topics = new Topics(client);
+    Map<Integer, Long> named = named();
+    Topics.Identified found = topics.identify(topic);
+    List<Deletion> deletions = deletions(topics, found.json(), named);
     if (deletions.isEmpty()) {
       if (json) {
         console().print("[]");
@@ -71,13 +74,12 @@ final class TopicsDeleteRecordsCommand extends ClientCommand {
               + "."
               + (emptied == 0 ? "" : " It empties " + console().count(emptied, "partition") + "."));
     }
-    return delete(new Maintenance(client), deletions);
+    return delete(new Maintenance(client), found.id(), deletions);
   }
 
-  private List<Deletion> deletions(Topics topics) {
-    Map<Integer, Long> named = named();
+  private List<Deletion> deletions(Topics topics, JsonNode description, Map<Integer, Long> named) {
     List<Deletion> deletions = new ArrayList<>();
-    for (JsonNode one : topics.describe(topic).path("partitions")) {
+    for (JsonNode one : description.path("partitions")) {
       Partition partition = new Partition(topic, one.path("partition").asInt());
       Long before = limit.all == null ? named.remove(partition.number()) : limit.all;
       if (before != null) {
@@ -109,13 +111,13 @@ final class TopicsDeleteRecordsCommand extends ClientCommand {
     return named;
   }
 
-  private int delete(Maintenance maintenance, List<Deletion> deletions) {
+  private int delete(Maintenance maintenance, @Nullable String topicId, List<Deletion> deletions) {
     Table table = new Table("PARTITION", "BEGINNING");
     ArrayNode array = Json.array();
     int worst = ExitCode.OK;
     for (Deletion deletion : deletions) {
       try {
-        long beginning = maintenance.deleteRecords(deletion.partition(), deletion.before());
+        long beginning = maintenance.deleteRecords(deletion.partition(), topicId, deletion.before());
         table.row(deletion.partition().number(), beginning);
         array.addObject().put("partition", deletion.partition().number()).put("beginning", beginning);
       } catch (CommandFailure failure) {

@@ -235,7 +235,8 @@ final class TopicControl {
     }
     UUID expected = request.topicId();
     if (expected != null && !expected.equals(image.topicIdsByName().get(request.name()))) {
-      throw new OttlaException(ErrorCode.UNKNOWN_TOPIC_ID, "No topic has the id " + expected + ".");
+      throw new OttlaException(ErrorCode.UNKNOWN_TOPIC_ID, "Topic " + request.name() + " with id " + expected
+          + " does not exist. A topic that was re-created has a new id.");
     }
     TopicImage topic = requireNonInternal(image, request.name());
     List<MetadataRecord> records = new ArrayList<>(List.of(new RemoveTopic(topic.id())));

@@ -61,9 +61,6 @@ public final class MonitorController {
   @Schema(name = "ClusterHistory")
   record History(List<RecentChanges.RecentChange> changes) {}
 
-  @Schema(name = "TopicReplicas")
-  record Replicas(List<PartitionMonitor.PartitionLogs> partitions) {}
-
   MonitorController(AdminFacade adminFacade, NodeQueries nodes, QuorumMonitor quorum, MetadataBrowser metadata,
       ChangeLog changes, NodeConfig config) {
     this.adminFacade = adminFacade;
@@ -164,8 +161,8 @@ public final class MonitorController {
 
   @Operation(operationId = "consoleReplicas", summary = "Get the offsets and sizes of a topic's replicas")
   @GetMapping("/topics/{topic}/replicas")
-  Replicas replicas(RequestContext context, @PathVariable String topic, HeldMemory memory) {
-    return new Replicas(new PartitionMonitor(adminFacade.forClient(context), nodes).replicas(topic, memory));
+  PartitionMonitor.TopicReplicas replicas(RequestContext context, @PathVariable String topic, HeldMemory memory) {
+    return new PartitionMonitor(adminFacade.forClient(context), nodes).replicas(topic, memory);
   }
 
   @Operation(operationId = "consoleMetadataLog", summary = "Read the metadata log")

@@ -1,6 +1,6 @@
 // The dialogs that change an existing topic.
 import { html, nothing } from 'lit';
-import { path } from '../../core/api.js';
+import { path, queryString } from '../../core/api.js';
 import { plural, visible } from '../../core/format.js';
 import { v3 } from '../../core/session.js';
 import { act } from '../../ui/action.js';
@@ -71,10 +71,11 @@ export function addReplicas({ topic_name: name, replication_factor: current }) {
 
 /**
  * @param {string} name
+ * @param {string | undefined} topicId the id of the topic that the page shows, if known
  * @param {number | undefined} records the number of records, if known
  * @param {import('./readers.js').Reader[]} readers
  */
-export function deleteTopic(name, records, readers) {
+export function deleteTopic(name, topicId, records, readers) {
   const named = readers.map((one) => one.name);
   return act({
     title: `Delete ${name}`,
@@ -87,7 +88,7 @@ export function deleteTopic(name, records, readers) {
         ${records === undefined ? 'all its records' : plural(records, 'record')}.
         ${named.length > 0 ? `The topic is read by ${listed(named)}.` : nothing}`,
       ),
-    call: () => ({ method: 'DELETE', path: v3(path`/topics/${name}`) }),
+    call: () => ({ method: 'DELETE', path: v3(path`/topics/${name}`) + queryString({ topic_id: topicId }) }),
     done: () => `Deleted the topic ${name}.`,
   });
 }

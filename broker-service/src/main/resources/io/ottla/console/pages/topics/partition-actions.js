@@ -1,6 +1,6 @@
 // The dialogs that change partitions: deleting records, reassigning replicas and electing leaders.
 import { html, nothing } from 'lit';
-import { path } from '../../core/api.js';
+import { path, queryString } from '../../core/api.js';
 import { count, plural } from '../../core/format.js';
 import { v3 } from '../../core/session.js';
 import { act } from '../../ui/action.js';
@@ -43,7 +43,7 @@ function requireSuccess(result) {
 }
 
 /**
- * The requests name the offsets that the page has shown, so a retry deletes no newer records.
+ * The requests name the topic id and the offsets that the page has shown, so a retry deletes no newer records.
  *
  * @param {string} topic
  * @param {Row[]} all
@@ -75,7 +75,9 @@ export function deleteRecords(topic, all) {
         .filter((row) => ['-', String(row.partition)].includes(values.partition))
         .map((row) => ({
           method: 'POST',
-          path: v3(path`/topics/${topic}/partitions/${row.partition}/records:delete`),
+          path:
+            v3(path`/topics/${topic}/partitions/${row.partition}/records:delete`) +
+            queryString({ topic_id: row.topic_id }),
           json: {
             before_offset: values.offset ? Number(values.offset) : (row.last_stable_offset ?? row.high_watermark),
           },

@@ -17,6 +17,7 @@ import { TopicPage } from './topic-page.js';
 
 /**
  * @typedef {object} Offsets
+ * @property {string} topic_id
  * @property {number | null} log_start_offset
  * @property {number | null} high_watermark
  * @property {number | null} [last_stable_offset]
@@ -60,11 +61,12 @@ export default class TopicPartitionsPage extends TopicPage {
    * @returns {Promise<Row[]>}
    */
   async #load(signal) {
-    /** @type {{partitions: (Omit<Row, 'replicas'> & {replicas: Replica[]})[]}} */
-    const { partitions } = await get(path`/ottla/v1/topics/${this.topic}/replicas`, signal);
+    /** @type {{topic_id: string, partitions: (Omit<Row, 'replicas' | 'topic_id'> & {replicas: Replica[]})[]}} */
+    const { topic_id, partitions } = await get(path`/ottla/v1/topics/${this.topic}/replicas`, signal);
     return partitions.map((one) => ({
       ...one,
       topic: this.topic,
+      topic_id,
       local_bytes: localBytes(one),
       replicas: one.replicas.map((replica) => replica.broker_id),
       ends: new Map(one.replicas.map((replica) => [replica.broker_id, replica.log_end_offset])),

@@ -88,7 +88,7 @@ export default class SummaryPage extends TopicPage {
   #settings = new Query(this, (signal) => loadSettings(this.topic, signal), { pollMs: POLL_MS });
   #schema = new Query(this, (signal) => loadSchema(this.topic, signal), { pollMs: POLL_MS });
 
-  /** @type {Query<{partitions: Partition[]}>} */
+  /** @type {Query<{topic_id: string, partitions: Partition[]}>} */
   #replicas = new Query(this, (signal) => get(path`/ottla/v1/topics/${this.topic}/replicas`, signal), {
     pollMs: POLL_MS,
     on: (event) => this.concerns(event),
@@ -124,7 +124,7 @@ export default class SummaryPage extends TopicPage {
   async #delete() {
     const records = this.#replicas.value?.partitions.map(recordsIn) ?? [null];
     const known = records.includes(null) ? undefined : sum(records);
-    if (await deleteTopic(this.topic, known, this.#readers.value?.readers ?? [])) {
+    if (await deleteTopic(this.topic, this.#replicas.value?.topic_id, known, this.#readers.value?.readers ?? [])) {
       navigate('topics');
     }
   }
@@ -137,12 +137,13 @@ export default class SummaryPage extends TopicPage {
     }
     const editSchema = () => setSchema(this.topic, this.#schema.value?.text ?? '').then(() => this.#schema.refresh());
     const replicate = () => addReplicas(topic).then(() => this.description.refresh());
+    const awaitsId = !this.#replicas.value && !this.#replicas.error;
     const mayClone = session.me.may.create_topic && may.describe_configs;
     return html`${may.alter ? html`<button @click=${() => this.#grow(topic)}>Add partitions</button>` : nothing}
     ${session.me.may.alter_cluster ? html`<button @click=${replicate}>Add replicas</button>` : nothing}
     ${may.alter_configs ? html`<button ?disabled=${this.#schema.value === undefined} @click=${editSchema}>Set schema</button>` : nothing}
     ${mayClone ? html`<button ?disabled=${!this.#settings.value} @click=${() => this.#clone(topic)}>Clone</button>` : nothing}
-    ${may.delete ? html`<button @click=${() => this.#delete()}>Delete</button>` : nothing}`;
+    ${may.delete ? html`<button ?disabled=${awaitsId} @click=${() => this.#delete()}>Delete</button>` : nothing}`;
   }
 
   /** @returns {{label: string, value: string, note?: string}[]} */

@@ -8,6 +8,7 @@ import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
 import java.util.List;
 import java.util.Map;
+import java.util.UUID;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -268,6 +269,24 @@ class AdministrationApiTest {
     assertThat(response.body()).isEqualTo("{}");
     assertThat(cluster.created)
         .containsExactly(new CreateTopicRequest("new", 3, null, null, Map.of(), false));
+  }
+
+  @ParameterizedTest
+  @CsvSource({"DELETE, /topics/orders, '', 204", "DELETE, /v3/clusters/-/topics/orders, '', 204",
+      "POST, /v3/clusters/-/topics/orders/partitions/0/records:delete, '{\"before_offset\":1}', 200"})
+  void aDeletionWithATopicIdSparesATopicWithAnotherId(String method, String path, String body, int status)
+      throws Exception {
+    cluster.log.add(new Record(0, FakeCluster.ARRIVAL, null, null, List.of()));
+    HttpResponse<String> stale = ApiServer.send(method, path + "?topic_id=" + new UUID(6, 6), "application/json", body);
+    assertThat(stale.statusCode()).isEqualTo(404);
+    assertThat(stale.body()).contains("40403");
+    assertThat(ApiServer.send(method, path + "?topic_id=", "application/json", body).statusCode()).isEqualTo(400);
+    assertThat(cluster.deleted).isEmpty();
+    assertThat(cluster.logStart).isZero();
+
+    String id = ApiServer.get("/topics/orders").headers().firstValue("Topic-Id").orElseThrow();
+    assertThat(ApiServer.send(method, path + "?topic_id=" + id, "application/json", body).statusCode())
+        .isEqualTo(status);
   }
 
   /** Partition 0 has three records. */

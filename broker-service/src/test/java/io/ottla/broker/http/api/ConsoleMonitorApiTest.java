@@ -186,10 +186,12 @@ class ConsoleMonitorApiTest {
     reports(2, List.of(), List.of(new ReplicaUsage(id("b1"), 0, false, 0, 7, 8, 300, null)));
     nodes.usage.put(3, new CompletableFuture<>());
     assertThat(get("bob", "topics/b1/replicas")).isEqualTo(json("""
-        {'partitions':[{'partition':0,'leader':1,'leader_epoch':0,'isr':[1,2],'elr':[],'adding':[],'removing':[],
+        {'topic_id':'%s',
+        'partitions':[{'partition':0,'leader':1,'leader_epoch':0,'isr':[1,2],'elr':[],'adding':[],'removing':[],
         'log_start_offset':2,'high_watermark':8,'last_stable_offset':5,'remote_bytes':null,
         'replicas':[{'broker_id':1,'log_end_offset':9,'bytes':400},
-        {'broker_id':2,'log_end_offset':8,'bytes':300},{'broker_id':3,'log_end_offset':null,'bytes':null}]}]}"""));
+        {'broker_id':2,'log_end_offset':8,'bytes':300},{'broker_id':3,'log_end_offset':null,'bytes':null}]}]}"""
+        .formatted(id("b1"))));
   }
 
   @Test

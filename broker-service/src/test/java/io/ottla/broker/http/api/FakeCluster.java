@@ -308,6 +308,12 @@ final class FakeCluster
         .mapToObj(i -> append(logOf(command.topics().get(i)), command.records().get(i))).toList()), replayed, 90_000);
   }
 
+  private void requireId(String topic, @Nullable UUID expected) {
+    if (expected != null && !expected.equals(image.topicIdsByName().get(topic))) {
+      throw ErrorCode.UNKNOWN_TOPIC_ID.exception("Topic " + topic + " has another id.");
+    }
+  }
+
   private List<Record> logOf(String topic) {
     return topic.equals(DEAD_LETTERS) ? deadLetters : log;
   }
@@ -485,8 +491,9 @@ final class FakeCluster
   }
 
   @Override
-  public long deleteRecords(String topic, int partition, long offset) {
+  public long deleteRecords(String topic, int partition, long offset, @Nullable UUID topicId) {
     failIfAsked();
+    requireId(topic, topicId);
     if (offset > log.size()) {
       throw new OttlaException(ErrorCode.OFFSET_OUT_OF_RANGE, "Beyond the end.");
     }
@@ -536,7 +543,10 @@ final class FakeCluster
   public <R extends AdminResponse> R administer(AdminRequest<R> request) {
     switch (request) {
       case CreateTopicRequest create -> created.add(create);
-      case DeleteTopicRequest delete -> deleted.add(delete.name());
+      case DeleteTopicRequest delete -> {
+        requireId(delete.name(), delete.topicId());
+        deleted.add(delete.name());
+      }
       default -> changes.add(request);
     }
     failIfAsked();

@@ -32,6 +32,7 @@ import java.util.Objects;
 import java.util.SequencedMap;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
 import java.util.stream.Collectors;
@@ -250,7 +251,7 @@ public final class SimTopics implements RecordGateway {
   }
 
   @Override
-  public long deleteRecords(String topic, int partition, long offset) {
+  public long deleteRecords(String topic, int partition, long offset, @Nullable UUID topicId) {
     throw new UnsupportedOperationException();
   }
 }

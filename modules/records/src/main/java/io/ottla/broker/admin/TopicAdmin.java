@@ -106,8 +106,13 @@ public final class TopicAdmin {
 
   /** Deletes a topic and returns its id. */
   public UUID delete(String topic) {
+    return delete(topic, null);
+  }
+
+  /** Deletes a topic and returns its id. Fails with UNKNOWN_TOPIC_ID if {@code expectedId} is another id. */
+  public UUID delete(String topic, @Nullable UUID expectedId) {
     cluster.requireOnTopic(AclOperation.DESCRIBE, topic);
-    return cluster.administer(new DeleteTopicRequest(topic)).topicId();
+    return cluster.administer(new DeleteTopicRequest(topic, expectedId)).topicId();
   }
 
   /** Deletes the topic with this id, but never a later topic of the same name. Returns the topic's name. */

@@ -29,9 +29,11 @@ import io.ottla.common.security.AclOperation;
 import io.ottla.common.security.ResourceType;
 import java.util.List;
 import java.util.Map;
+import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
 import java.util.function.Predicate;
+import org.jspecify.annotations.Nullable;
 
 /** Applies ACLs, quotas and per-user limits to the produce and fetch operations of one request. */
 public final class AuthorizedRecords implements RecordGateway {
@@ -200,10 +202,10 @@ public final class AuthorizedRecords implements RecordGateway {
   }
 
   @Override
-  public long deleteRecords(String topic, int partition, long offset) {
+  public long deleteRecords(String topic, int partition, long offset, @Nullable UUID topicId) {
     require(DELETE, topic);
     return AuditedChanges.run(context.caller(),
         List.of("delete the records of " + topic + "-" + partition + " before offset " + offset),
-        () -> records.deleteRecords(topic, partition, offset));
+        () -> records.deleteRecords(topic, partition, offset, topicId));
   }
 }

@@ -442,8 +442,12 @@ public final class ClusterRecordGateway implements RecordGateway {
   }
 
   @Override
-  public long deleteRecords(String topic, int partition, long offset) {
+  public long deleteRecords(String topic, int partition, long offset, @Nullable UUID topicId) {
     TopicIdPartition id = partition(topic, partition);
+    if (topicId != null && !topicId.equals(id.topicId())) {
+      throw ErrorCode.UNKNOWN_TOPIC_ID.exception("Topic " + topic + " with id " + topicId
+          + " does not exist. A topic that was re-created has a new id.");
+    }
     MetadataImage image = view.image();
     image.topic(id.topicId()).ifPresent(known -> ProduceRules.requireNotInternal(image, known));
     // The offset is resolved once, so that a retry deletes no more than the first attempt.

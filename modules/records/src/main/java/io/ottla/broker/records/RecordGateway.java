@@ -16,7 +16,9 @@ import io.ottla.common.error.OttlaException;
 import io.ottla.common.memory.HeldMemory;
 import java.util.List;
 import java.util.Map;
+import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The produce and fetch operations, which any broker serves. Methods block. Failures of a whole request are
@@ -99,10 +101,11 @@ public interface RecordGateway {
    * Deletes the records of a partition below an offset.
    *
    * @param offset the first offset to keep, or -1 to delete all records below the last stable offset
+   * @param topicId the expected topic id, or null to accept any; a mismatch fails with UNKNOWN_TOPIC_ID
    * @return the new log start offset
    * @throws io.ottla.common.error.OttlaException OFFSET_OUT_OF_RANGE if the offset is beyond the high watermark
    */
-  long deleteRecords(String topic, int partition, long offset);
+  long deleteRecords(String topic, int partition, long offset, @Nullable UUID topicId);
 
   /**
    * Applies the producer quota before the request body is read. The call is optional: {@link #produce} applies the

@@ -703,10 +703,13 @@ class ClusterRecordGatewayTest {
         new Record(1, 1, null, null, List.of()), new Record(2, 1, null, null, List.of()))));
     peer.refusals.add(new AppendOutcome.Failed(ErrorCode.NOT_LEADER, "not yet"));
     peer.refusals.add(new AppendOutcome.Failed(ErrorCode.INDETERMINATE, "lost"));
-    assertThat(gateway.deleteRecords("orders", 1, 2)).isEqualTo(2);
-    assertThat(gateway.deleteRecords("orders", 1, 1)).as("they are gone already").isEqualTo(2);
-    assertThat(gateway.deleteRecords("orders", 1, -1)).isEqualTo(3);
-    assertThatExceptionOfType(OttlaException.class).isThrownBy(() -> gateway.deleteRecords("orders", 1, 4))
+    assertThatExceptionOfType(OttlaException.class)
+        .isThrownBy(() -> gateway.deleteRecords("orders", 1, 3, new UUID(-1, -1)))
+        .extracting(OttlaException::code).isEqualTo(ErrorCode.UNKNOWN_TOPIC_ID);
+    assertThat(gateway.deleteRecords("orders", 1, 2, null)).isEqualTo(2);
+    assertThat(gateway.deleteRecords("orders", 1, 1, null)).as("they are gone already").isEqualTo(2);
+    assertThat(gateway.deleteRecords("orders", 1, -1, null)).isEqualTo(3);
+    assertThatExceptionOfType(OttlaException.class).isThrownBy(() -> gateway.deleteRecords("orders", 1, 4, null))
         .matches(rejection -> rejection.code() == ErrorCode.OFFSET_OUT_OF_RANGE);
   }
 
@@ -714,11 +717,11 @@ class ClusterRecordGatewayTest {
   void theUnknownOutcomeOfADeletionStaysUnknownIfTheRetryIsRejected() {
     AppendOutcome.Failed forbidden = new AppendOutcome.Failed(ErrorCode.NOT_AUTHORIZED, "not any more");
     peer.refusals.add(forbidden);
-    assertThatExceptionOfType(OttlaException.class).isThrownBy(() -> gateway.deleteRecords("orders", 1, 0))
+    assertThatExceptionOfType(OttlaException.class).isThrownBy(() -> gateway.deleteRecords("orders", 1, 0, null))
         .matches(rejection -> rejection.code() == ErrorCode.NOT_AUTHORIZED);
     peer.refusals.add(new AppendOutcome.Failed(ErrorCode.INDETERMINATE, "lost"));
     peer.refusals.add(forbidden);
-    assertThatExceptionOfType(OttlaException.class).isThrownBy(() -> gateway.deleteRecords("orders", 1, 0))
+    assertThatExceptionOfType(OttlaException.class).isThrownBy(() -> gateway.deleteRecords("orders", 1, 0, null))
         .matches(rejection -> rejection.code() == ErrorCode.INDETERMINATE);
   }
 

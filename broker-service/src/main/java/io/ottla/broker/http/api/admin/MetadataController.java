@@ -90,13 +90,15 @@ public final class MetadataController {
 
   @Operation(operationId = "describeTopic", summary = "Describe a topic with its partitions and effective settings")
   @ApiResponse(responseCode = "200", description = "The topic.")
-  @ApiDoc(headers = {ResponseHeader.METADATA_LEVEL, ResponseHeader.TYPED_PARTS, ResponseHeader.KEY_FORMAT})
+  @ApiDoc(headers = {ResponseHeader.TOPIC_ID, ResponseHeader.METADATA_LEVEL, ResponseHeader.TYPED_PARTS,
+      ResponseHeader.KEY_FORMAT})
   @GetMapping("/topics/{topic}")
   TopicView topic(TopicAdmin topics, ConfigAdmin configs, @PathVariable String topic, HttpServletRequest request,
       HttpServletResponse response) {
     TopicImage found = topics.find(topic).orElseThrow(() -> ClientListener.of(request).named()
         ? PathParameters.unhosted()
         : ErrorCode.UNKNOWN_TOPIC_OR_PARTITION.exception("Topic " + topic + " not found."));
+    response.setHeader("Topic-Id", found.id().toString());
     response.setIntHeader("Metadata-Level", topics.metadataLevel());
     response.setHeader("Key-Format", (topics.hasTextKeys(topic) ? KeyFormat.TEXT : KeyFormat.JSON).value());
     if (found.isTyped()) {

@@ -15,6 +15,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.UUID;
 import java.util.function.IntFunction;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
@@ -39,6 +40,8 @@ public final class PartitionMonitor {
       List<Integer> elr, List<Integer> adding, List<Integer> removing, @Nullable Long logStartOffset,
       @Nullable Long highWatermark, @Nullable Long lastStableOffset, @Nullable Long remoteBytes,
       List<ReplicaLogSize> replicas) {}
+
+  public record TopicReplicas(UUID topicId, List<PartitionLogs> partitions) {}
 
   public record ReplicaLogSize(int brokerId, @Nullable Long logEndOffset, @Nullable Long bytes) {}
 
@@ -78,7 +81,7 @@ public final class PartitionMonitor {
   }
 
   /** Queries each broker that hosts a replica of the topic. */
-  public List<PartitionLogs> replicas(String name, HeldMemory memory) {
+  public TopicReplicas replicas(String name, HeldMemory memory) {
     TopicImage topic = cluster.topic(name);
     memory
         .addUpToAll(HEAP_BYTES_PER_REPLICA * topic.partitions().stream().mapToLong(one -> one.replicas().size()).sum());
@@ -92,8 +95,8 @@ public final class PartitionMonitor {
     // A broker that has just failed delays the reports, and its partitions may have new leaders by now.
     List<PartitionState> partitions = cluster.image().topic(topic.id()).orElse(topic).partitions();
     RemoteTopic remote = cluster.image().remote().topic(topic.id());
-    return IntStream.range(0, partitions.size())
-        .mapToObj(number -> logs(number, partitions.get(number), remote, logs)).toList();
+    return new TopicReplicas(topic.id(), IntStream.range(0, partitions.size())
+        .mapToObj(number -> logs(number, partitions.get(number), remote, logs)).toList());
   }
 
   private static PartitionLogs logs(int number, PartitionState state, @Nullable RemoteTopic remote,

@@ -6,8 +6,10 @@ import com.fasterxml.jackson.annotation.JsonInclude;
 import io.ottla.broker.admin.TopicAdmin;
 import io.ottla.broker.http.api.MediaTypes;
 import io.ottla.broker.http.api.PathParameters;
+import io.ottla.broker.http.api.QueryParameters;
 import io.ottla.broker.http.api.Warnings;
 import io.ottla.broker.http.api.docs.ApiDoc;
+import io.ottla.broker.http.api.docs.ExpectedTopicId;
 import io.ottla.broker.http.api.v3.Collection;
 import io.ottla.broker.http.api.v3.Resources;
 import io.ottla.broker.http.api.v3.Resources.Link;
@@ -23,6 +25,7 @@ import io.swagger.v3.oas.annotations.media.ExampleObject;
 import io.swagger.v3.oas.annotations.media.Schema;
 import io.swagger.v3.oas.annotations.responses.ApiResponse;
 import io.swagger.v3.oas.annotations.tags.Tag;
+import jakarta.servlet.http.HttpServletRequest;
 import jakarta.servlet.http.HttpServletResponse;
 import jakarta.validation.Valid;
 import java.util.List;
@@ -104,15 +107,17 @@ public final class PartitionsController {
   @ApiDoc(examples = {
       @ExampleObject(name = "some", summary = "Before an offset", value = "{'before_offset':1}"),
       @ExampleObject(name = "all", summary = "All records", value = "{'before_offset':-1}")})
+  @ExpectedTopicId
   @PostMapping("/{partition}/records:delete")
   DeletedRecordsResource deleteRecords(TopicAdmin topics, RecordGateway records, TopicChangeWarnings queues,
-      HttpServletResponse response, @PathVariable String topic,
+      HttpServletRequest request, HttpServletResponse response, @PathVariable String topic,
       @PathVariable String partition, @Valid @RequestBody PartitionRequests.DeleteRecords body) {
     int number = PathParameters.partition(partition);
     topics.describe(topic, number);
     LongFunction<List<String>> warnings = queues.beforeDeletingRecords(topics.describe(topic), number);
     try {
-      long start = records.deleteRecords(topic, number, body.beforeOffset());
+      long start = records.deleteRecords(topic, number, body.beforeOffset(),
+          QueryParameters.uuid(request, ExpectedTopicId.NAME));
       warnings.apply(start).forEach(warning -> Warnings.add(response, warning));
       return new DeletedRecordsResource(start);
     } catch (OttlaException e) {

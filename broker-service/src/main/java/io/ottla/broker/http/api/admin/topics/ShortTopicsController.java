@@ -6,6 +6,7 @@ import io.ottla.broker.http.api.MediaTypes;
 import io.ottla.broker.http.api.Warnings;
 import io.ottla.broker.http.api.docs.ApiDoc;
 import io.ottla.broker.http.api.docs.ErrorResponse;
+import io.ottla.broker.http.api.docs.ExpectedTopicId;
 import io.ottla.broker.queue.TopicChangeWarnings;
 import io.ottla.common.metadata.TopicImage;
 import io.ottla.common.wire.admin.CreateTopicRequest;
@@ -13,6 +14,7 @@ import io.ottla.common.wire.admin.CreateTopicResponse;
 import io.swagger.v3.oas.annotations.Operation;
 import io.swagger.v3.oas.annotations.responses.ApiResponse;
 import io.swagger.v3.oas.annotations.tags.Tag;
+import jakarta.servlet.http.HttpServletRequest;
 import jakarta.validation.Valid;
 import java.util.Objects;
 import java.util.Optional;
@@ -64,9 +66,10 @@ public final class ShortTopicsController {
   @Operation(operationId = "deleteTopicShort", summary = "Delete a topic through the short path")
   @ApiResponse(responseCode = "204", description = "The topic was deleted with all its records.")
   @ApiDoc(errors = ErrorResponse.CONFLICT)
+  @ExpectedTopicId
   @DeleteMapping
   ResponseEntity<Void> delete(TopicAdmin topics, TopicChangeWarnings queues,
-      @PathVariable String topic) {
-    return resources.delete(topics, queues, topic);
+      @PathVariable String topic, HttpServletRequest request) {
+    return resources.delete(topics, queues, topic, request);
   }
 }

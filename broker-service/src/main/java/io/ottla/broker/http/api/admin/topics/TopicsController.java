@@ -3,9 +3,11 @@ package io.ottla.broker.http.api.admin.topics;
 import io.ottla.broker.admin.ConfigAdmin;
 import io.ottla.broker.admin.TopicAdmin;
 import io.ottla.broker.http.api.MediaTypes;
+import io.ottla.broker.http.api.QueryParameters;
 import io.ottla.broker.http.api.Warnings;
 import io.ottla.broker.http.api.docs.ApiDoc;
 import io.ottla.broker.http.api.docs.ErrorResponse;
+import io.ottla.broker.http.api.docs.ExpectedTopicId;
 import io.ottla.broker.http.api.v3.Collection;
 import io.ottla.broker.http.api.v3.Resources;
 import io.ottla.broker.http.api.v3.Resources.Link;
@@ -22,6 +24,7 @@ import io.swagger.v3.oas.annotations.headers.Header;
 import io.swagger.v3.oas.annotations.media.ExampleObject;
 import io.swagger.v3.oas.annotations.media.Schema;
 import io.swagger.v3.oas.annotations.responses.ApiResponse;
+import jakarta.servlet.http.HttpServletRequest;
 import jakarta.validation.Valid;
 import java.lang.annotation.Retention;
 import java.lang.annotation.RetentionPolicy;
@@ -123,9 +126,11 @@ public final class TopicsController {
 
   @Operation(operationId = "deleteTopic", tags = "Topics", summary = "Delete a topic with all its records")
   @ApiResponse(responseCode = "204", description = "The topic was deleted.")
+  @ExpectedTopicId
   @DeleteMapping("/{topic}")
-  ResponseEntity<Void> delete(TopicAdmin topics, TopicChangeWarnings queues, @PathVariable String topic) {
-    topics.delete(topic);
+  ResponseEntity<Void> delete(TopicAdmin topics, TopicChangeWarnings queues, @PathVariable String topic,
+      HttpServletRequest request) {
+    topics.delete(topic, QueryParameters.uuid(request, ExpectedTopicId.NAME));
     return ResponseEntity.noContent().headers(Warnings.headers(queues.ofDeletion(topic))).build();
   }
 
