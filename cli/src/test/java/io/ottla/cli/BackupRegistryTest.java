@@ -151,7 +151,7 @@ class BackupRegistryTest {
   @CsvSource({",0,false,11,false", "7,0,false,7,false", "0,0,false,,false", ",11,true,,false",
       ",0,true,,true"})
   void aProtobufSubjectKeepsItsDefaultMessage(String inSource, String inTarget, boolean targetHasVersions,
-      String expected, boolean warns) {
+      String expected, boolean fails) {
     addProtobufVersions(source, "events", 10);
     if (targetHasVersions) {
       addProtobufVersions(target, "mine", 20);
@@ -163,21 +163,21 @@ class BackupRegistryTest {
 
     Outcome outcome = restore();
 
-    assertThat(outcome.exitCode()).as(outcome.err()).isEqualTo(ExitCode.OK);
-    assertThat(outcome.err().contains("another default Protobuf message")).isEqualTo(warns);
+    assertThat(outcome.exitCode()).as(outcome.err()).isEqualTo(fails ? ExitCode.PARTLY_DONE : ExitCode.OK);
+    assertThat(outcome.err().contains("another default Protobuf message")).isEqualTo(fails);
     assertThat(SERVER.findAll(postRequestedFor(urlPathEqualTo(C + "/broker-configs:alter"))))
         .map(request -> Json.parse(request.getBody()).at("/data/0/value").asText())
         .isEqualTo(Stream.ofNullable(expected).toList());
   }
 
   @Test
-  void aUserWhoMayNotKeepTheDefaultMessagesIsWarned() {
+  void aRestoreIsPartialIfTheUserMayNotKeepTheDefaultMessages() {
     addProtobufVersions(source, "events", 10);
     run("backup");
     listMaxId("0");
     SERVER.stubFor(post(C + "/broker-configs:alter").willReturn(aResponse().withStatus(403)));
     Outcome outcome = restore();
-    assertThat(outcome.exitCode()).as(outcome.err()).isEqualTo(ExitCode.OK);
+    assertThat(outcome.exitCode()).as(outcome.err()).isEqualTo(ExitCode.PARTLY_DONE);
     assertThat(outcome.err()).contains("schema.registry.first.message.max.id is not set to 11");
   }
 
@@ -237,7 +237,9 @@ class BackupRegistryTest {
     Path cluster = home.resolve("backup/cluster.json");
     Files.writeString(cluster, Files.readString(cluster).replaceFirst("(\"cluster_id\" : \")", "$1other-"));
     target.add("mine", 1, 9, "x");
-    assertThat(restore("--topic", "t").err()).contains("the backup lacks schemas of the records of topic t",
+    Outcome outcome = restore("--topic", "t");
+    assertThat(outcome.exitCode()).isEqualTo(ExitCode.PARTLY_DONE);
+    assertThat(outcome.err()).contains("the backup lacks schemas of the records of topic t",
         "this cluster will decode them with its own schema 9");
   }
 

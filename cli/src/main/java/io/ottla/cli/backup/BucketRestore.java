@@ -62,7 +62,7 @@ final class BucketRestore implements QueueTopics {
   /** Reports what {@link #restore} would do, and returns the exit code that it would have. */
   int preview() throws IOException, InterruptedException {
     inspect();
-    StoredRegistry.check(console, client, null, checkpoint, wanted, options);
+    complete &= StoredRegistry.check(console, client, null, checkpoint, wanted, options).isComplete();
     state.previewUsers(checkpoint, options);
     Map<String, BucketTopic> unfinished = unfinished();
     unfinished.values().forEach(topic -> console.print("would restore " + topic.summary(console)));
@@ -83,6 +83,7 @@ final class BucketRestore implements QueueTopics {
     Map<String, BucketTopic> unfinished = unfinished();
     state.restoreBeforeTopics(checkpoint, registry, options,
         existing.stream().filter(topic -> !unfinished.containsKey(topic.name())).toList());
+    complete &= registry.isComplete();
     restoreTopics(unfinished);
     console.print(
         "restored "

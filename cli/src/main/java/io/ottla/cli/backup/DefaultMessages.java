@@ -11,6 +11,7 @@ import io.ottla.cli.terminal.ExitCode;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.function.BooleanSupplier;
 
 /** Keeps the default Protobuf message of each restored subject, which depends on a cluster setting. */
 final class DefaultMessages {
@@ -21,6 +22,7 @@ final class DefaultMessages {
   private final String maxId;
   private final RegistryCopy restored;
   private final RegistryCopy target;
+  private boolean mustSet;
 
   /** @param target the cluster's registry before the restore */
   DefaultMessages(Console console, ClusterClient client, JsonNode cluster, RegistryCopy restored, RegistryCopy target) {
@@ -33,26 +35,35 @@ final class DefaultMessages {
     this.target = target;
   }
 
-  /** Applies the source's value. Only warns if that would affect existing subjects, or if the user lacks an ACL. */
-  void restore() {
-    if (!dependsOnSetting(restored)) {
-      return;
-    }
+  /** Decides what {@link #restore} does, and returns false if the value would also apply to existing subjects. */
+  boolean check() {
+    return attempt(() -> {
+      boolean differs = dependsOnSetting(restored) && maintenance.brokerConfigs(Optional.empty()).valueStream()
+          .anyMatch(one -> Restore.name(one).equals(MAX_ID) && !one.path("value").asText().equals(maxId));
+      if (differs && dependsOnSetting(target)) {
+        return report("it would also apply to the existing subjects");
+      }
+      mustSet = differs;
+      return true;
+    });
+  }
+
+  /** Applies the source's value if {@link #check} has found it safe. Returns false if the user lacks an ACL. */
+  boolean restore() {
+    return !mustSet || attempt(() -> {
+      maintenance.alterClusterConfigs(new Changes(Map.of(MAX_ID, maxId), List.of(), false));
+      return true;
+    });
+  }
+
+  private boolean attempt(BooleanSupplier step) {
     try {
-      if (maintenance.brokerConfigs(Optional.empty()).valueStream()
-          .noneMatch(one -> Restore.name(one).equals(MAX_ID) && !one.path("value").asText().equals(maxId))) {
-        return;
-      }
-      if (dependsOnSetting(target)) {
-        warn("it would also apply to the existing subjects");
-      } else {
-        maintenance.alterClusterConfigs(new Changes(Map.of(MAX_ID, maxId), List.of(), false));
-      }
+      return step.getAsBoolean();
     } catch (CommandFailure failure) {
       if (failure.exitCode() != ExitCode.DENIED) {
         throw failure;
       }
-      warn("the cluster has denied the request");
+      return report("the cluster has denied the request");
     }
   }
 
@@ -61,8 +72,11 @@ final class DefaultMessages {
         .filter(version -> version.body().path("schemaType").asText().equals("PROTOBUF")).count() > 1);
   }
 
-  private void warn(String cause) {
-    console.printErr("warning: " + MAX_ID + " is not set to " + maxId + ", because " + cause
+  private boolean report(String cause) {
+    console.printErr(MAX_ID + " is not set to " + maxId + ", because " + cause
         + "; a restored subject can have another default Protobuf message than in the source");
+    console.printErr("       let the producers of these subjects name their message, or restore into a new cluster as "
+        + "an administrator");
+    return false;
   }
 }

@@ -70,7 +70,8 @@ final class QueueBackup {
       StoredCheckpoint checkpoint = StoredCheckpoint.read(client, queue.address());
       long omitted = checkpoint.json().path("omitted_copies").asLong();
       if (omitted > 0) {
-        console.printErr("warning: the backup does not include " + omitted + " redriven copies of " + queue.title()
+        complete = false;
+        console.printErr("the backup does not include " + omitted + " redriven copies of " + queue.title()
             + " from its former dead-letter topic");
       }
       return queue.with(checkpoint);
@@ -101,7 +102,7 @@ final class QueueBackup {
     return StoredQueue.all(cluster);
   }
 
-  /** Returns false if a request failed for a reason other than a missing queue or permission. */
+  /** Returns false if jobs are omitted, or a request failed for a reason other than a missing queue or permission. */
   boolean isComplete() {
     return complete;
   }

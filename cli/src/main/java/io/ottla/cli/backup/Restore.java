@@ -106,7 +106,7 @@ public final class Restore {
             new TopicMatcher(client, queueTopics, contents.keySet(), topicRestore::isPaused), options.adoptBlocked())
             .restore(queues, paused);
     state.restoreAfterTopics();
-    return groupConfigs ? exitCode : ExitCode.PARTLY_DONE;
+    return groupConfigs && registry.isComplete() && topicRestore.isExact() ? exitCode : ExitCode.PARTLY_DONE;
   }
 
   /**

@@ -27,6 +27,7 @@ final class StoredRegistry {
 
   private final Console console;
   private final @Nullable Pending pending;
+  private boolean complete;
 
   private record Pending(RegistryImport schemas, DefaultMessages defaultMessages) {}
 
@@ -35,9 +36,10 @@ final class StoredRegistry {
     static final Saved NOTHING = new Saved("", true);
   }
 
-  private StoredRegistry(Console console, @Nullable Pending pending) {
+  private StoredRegistry(Console console, @Nullable Pending pending, boolean complete) {
     this.console = console;
     this.pending = pending;
+    this.complete = complete;
   }
 
   /**
@@ -82,41 +84,52 @@ final class StoredRegistry {
         .filter(topic -> RestoredSettings.VALIDATING.stream().anyMatch(topic.path("configs")::has))
         .map(StoredRegistry::name).toList();
     if (!options.withSchemas() || !cluster.has(FIELD)) {
-      return new StoredRegistry(console, null);
+      return new StoredRegistry(console, null, true);
     }
     List<String> lacking =
         topics.stream().filter(topic -> topic.has(LACKS_SCHEMAS)).map(StoredRegistry::name).toList();
-    lacking.forEach(topic -> console.printErr("warning: the backup lacks schemas of the records of topic " + topic));
+    lacking.forEach(topic -> console.printErr("the backup lacks schemas of the records of topic " + topic));
     RegistryCopy all = RegistryCopy.of(cluster.path(FIELD));
     boolean whole = options.only().isEmpty();
     RegistryCopy wanted = whole ? all : all.select(subjectsOf(options.only(), all, directory));
     if (!whole && wanted.subjects().isEmpty() && typed.isEmpty() && lacking.isEmpty()) {
-      return new StoredRegistry(console, null);
+      return new StoredRegistry(console, null, true);
     }
     try {
       RegistryImport pending = new RegistryImport(registry, wanted, RegistryImport.Purpose.RESTORE, console::printErr);
-      if (directory != null && !cluster.path("cluster_id").asText().equals(client.clusterId())) {
-        warnOfReusedIds(console, directory, typed, all, pending.target());
-      }
-      return new StoredRegistry(console,
-          new Pending(pending, new DefaultMessages(console, client, cluster, wanted, pending.target())));
+      boolean reused = directory != null && !cluster.path("cluster_id").asText().equals(client.clusterId())
+          && reportReusedIds(console, directory, typed, all, pending.target());
+      DefaultMessages defaultMessages = new DefaultMessages(console, client, cluster, wanted, pending.target());
+      return new StoredRegistry(console, new Pending(pending, defaultMessages),
+          defaultMessages.check() && lacking.isEmpty() && !reused);
     } catch (CommandFailure failure) {
       throw explained("nothing was restored: ", failure);
     }
   }
 
-  /** The backup cannot show whether the schema of such an id differs, because it lacks that schema. */
-  private static void warnOfReusedIds(Console console, BackupDirectory directory, List<String> topics,
+  /**
+   * Returns whether records have an id that only the target has. The backup cannot show whether the schema of such an
+   * id differs, because it lacks that schema.
+   */
+  private static boolean reportReusedIds(Console console, BackupDirectory directory, List<String> topics,
       RegistryCopy stored, RegistryCopy target) throws IOException {
     Set<Integer> foreign = new HashSet<>(target.ids());
     foreign.removeAll(stored.ids());
     foreign.removeIf(id -> id >= stored.nextId());
+    boolean reused = false;
     for (String topic : foreign.isEmpty() ? List.<String>of() : topics) {
       for (int id : UsedSchemas.scan(directory, topic, stored, foreign).ids()) {
-        console.printErr("warning: records of topic " + topic + " have the schema id " + id + ", which is not in the "
+        console.printErr("records of topic " + topic + " have the schema id " + id + ", which is not in the "
             + "backup; this cluster will decode them with its own schema " + id);
+        reused = true;
       }
     }
+    return reused;
+  }
+
+  /** Returns false if restored records or subjects can have another meaning than in the source. */
+  boolean isComplete() {
+    return complete;
   }
 
   private static String name(JsonNode topic) {
@@ -129,7 +142,7 @@ final class StoredRegistry {
       return;
     }
     try {
-      pending.defaultMessages().restore();
+      complete &= pending.defaultMessages().restore();
       RegistryImport.Result result = pending.schemas().apply();
       if (!result.problems().isEmpty()) {
         result.problems().forEach(console::printErr);

@@ -48,6 +48,7 @@ final class TopicRestore {
   private final Maintenance maintenance;
   private @Nullable Boolean hasBucket;
   private @Nullable Boolean storesKeyFormat;
+  private boolean exact = true;
 
   /** Chooses the settings that a topic has until its restore is complete. */
   @FunctionalInterface
@@ -202,10 +203,14 @@ final class TopicRestore {
         throw new CommandFailure(ExitCode.FAILED, mismatch, START_AGAIN);
       }
       if (found.end() > expected) {
-        console
-            .printErr("warning: " + mismatch + "; another client is producing to it, so groups may consume records "
-                + "twice");
+        exact = false;
+        console.printErr(mismatch + "; another client is producing to it, so groups may consume records twice");
       }
     }
+  }
+
+  /** Returns false if a restored topic has records that are not from the backup. */
+  boolean isExact() {
+    return exact;
   }
 }
