@@ -141,8 +141,14 @@ class BackupQueuesTest {
               .withHeader("High-Watermark", Long.toString(highWatermark))));
     }
 
+    private void pointAt(long highWatermark) {
+      SERVER.stubFor(post("/backup-points").willReturn(
+          okJson("{\"topics\":[{\"topic\":\"t\",\"partitions\":[{\"high_watermark\":" + highWatermark + "}]}]}")));
+    }
+
     @Test
-    void theBackupWaitsOnlyForTheTransactionsThatWereOpenAtItsStart() {
+    void theBackupWaitsOnlyForTheTransactionsThatWereOpenAtItsPoint() {
+      pointAt(5);
       offsetsInState(Scenario.STARTED, 2, 5, "open");
       offsetsInState("open", 4, 7, "ended");
       offsetsInState("ended", 5, 9, "ended");
@@ -152,6 +158,7 @@ class BackupQueuesTest {
 
     @Test
     void aTransactionThatStaysOpenMakesTheBackupPartial() {
+      pointAt(5);
       offsetsInState(Scenario.STARTED, 2, 5, Scenario.STARTED);
       Outcome outcome = SERVER.run(new Cli(home), "backup", home.resolve("b").toString(), "--without-users",
           "--transaction-wait", "0");

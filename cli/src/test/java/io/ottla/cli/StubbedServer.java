@@ -50,11 +50,12 @@ public final class StubbedServer extends WireMockExtension {
     answer("/ottla/v1/overview", "{\"metadata_level\":5}");
   }
 
-  /** Reports to a backup that the cluster has no queues, subscriptions, group settings or schemas. */
+  /** Reports to a backup that the cluster has no queues, subscriptions, group settings, schemas or transactions. */
   void answerEmptyLists() {
     answer("/queues", "{\"queues\":[]}");
     answer("/subscriptions", "{\"subscriptions\":[]}");
     answer(CLUSTER + "/group-configs", "{\"data\":[]}");
+    answer("/transactions", "{\"transactions\":[]}");
     answer("/schemas/export", "{}");
   }
 

@@ -111,7 +111,8 @@ class TransactionalReadersIT {
     ottla(first, "groups delete audit --yes");
     ottla(first, "topics delete ledger --yes");
     ottla(first, "restore --topic ledger " + directory.resolve("whole"));
-    assertThat(values(first, "consume ledger --from-beginning")).containsExactly("a", "b", "c", "d");
-    assertThat(values(first, "consume ledger --group audit --from-beginning")).containsExactly("c", "d");
+    // The transaction of c was open at the backup's point.
+    assertThat(values(first, "consume ledger --from-beginning")).containsExactly("a", "b", "d");
+    assertThat(values(first, "consume ledger --group audit --from-beginning")).containsExactly("d");
   }
 }

@@ -24,11 +24,13 @@ import io.ottla.broker.http.api.records.read.RecordsController;
 import io.ottla.broker.http.api.records.read.TopicRecordsController;
 import io.ottla.broker.http.api.schema.SchemaController;
 import io.ottla.broker.http.api.transaction.AtomicWriteController;
+import io.ottla.broker.http.api.transaction.BackupPointsController;
 import io.ottla.broker.http.api.transaction.TransactionsController;
 import io.ottla.broker.http.console.ConsolePages;
 import io.ottla.broker.metrics.ErrorCounters;
 import io.ottla.broker.runtime.BrokerView;
 import io.ottla.broker.security.Access;
+import io.ottla.broker.transaction.BackupPointFacade;
 import io.ottla.common.config.Dialect;
 import io.ottla.common.config.Listener;
 import io.ottla.common.config.NodeConfig;
@@ -65,7 +67,8 @@ import org.springframework.util.function.SingletonSupplier;
     ProduceController.class,
     RecordsController.class, TopicRecordsController.class, DirectRecords.class, ConsumersController.class,
     ConsumerOffsetsController.class, ConsumerRecordsController.class, ProduceRecordsController.class,
-    BodyProduceController.class, RawRecordController.class, TransactionsController.class})
+    BodyProduceController.class, RawRecordController.class, TransactionsController.class,
+    BackupPointsController.class, BackupPointFacade.class})
 public class ClientApiWiring {
   @Bean
   StartedInterceptor startedInterceptor(BrokerView view, Access access) {

@@ -3,6 +3,7 @@ package io.ottla.broker.boot;
 import io.micrometer.core.instrument.MeterRegistry;
 import io.ottla.broker.admin.AdminGatewayFactory;
 import io.ottla.broker.coordinator.CoordinatorClient;
+import io.ottla.broker.coordinator.CoordinatorRouter;
 import io.ottla.broker.coordinator.HostedStateTopic;
 import io.ottla.broker.coordinator.ProducerIdManager;
 import io.ottla.broker.coordinator.Scheduler;
@@ -13,9 +14,14 @@ import io.ottla.broker.heap.HeapShare;
 import io.ottla.broker.records.ClusterRecordGateway;
 import io.ottla.broker.runtime.BrokerView;
 import io.ottla.broker.transaction.AtomicWriteGateway;
+import io.ottla.broker.transaction.BackupPointGateway;
+import io.ottla.broker.transaction.ClusterBackupPoints;
 import io.ottla.broker.transaction.ClusterTransactionGateway;
 import io.ottla.broker.transaction.HangingTransactionResolver;
+import io.ottla.broker.transaction.LocalLogEnds;
 import io.ottla.broker.transaction.LocalMarkers;
+import io.ottla.broker.transaction.LogEndCallCodec;
+import io.ottla.broker.transaction.LogEndCalls;
 import io.ottla.broker.transaction.MarkerCallCodec;
 import io.ottla.broker.transaction.MarkerCalls;
 import io.ottla.broker.transaction.MarkerWriter;
@@ -32,6 +38,7 @@ import io.ottla.broker.transaction.core.TransactionMemory;
 import io.ottla.common.config.IdempotencySettings;
 import io.ottla.common.config.NodeConfig;
 import io.ottla.common.memory.MemoryBudget;
+import io.ottla.common.metadata.Endpoint;
 import io.ottla.common.metadata.InternalTopic;
 import io.ottla.common.process.NodeThreads;
 import io.ottla.common.stream.StreamLoop;
@@ -39,6 +46,7 @@ import io.ottla.common.time.MonotonicClock;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
+import java.util.function.Function;
 import org.springframework.beans.factory.ObjectProvider;
 import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Configuration;
@@ -78,6 +86,18 @@ class TransactionWiring {
     return new ClusterTransactionGateway(view, local,
         at -> TransactionCallCodec.remote(new CoordinatorClient(peers.to(at), view.clusterId(), null, budget)),
         admin.admin(List.of()), clock, THREADS);
+  }
+
+  @Bean
+  BackupPointGateway backupPointGateway(BrokerNode node, BrokerView view, TransactionCoordinators coordinators,
+      GroupGatewayFactory groups, StreamLoop peers, MemoryBudget budget, MonotonicClock clock) {
+    Function<Endpoint, CoordinatorClient> clients =
+        at -> new CoordinatorClient(peers.to(at), view.clusterId(), null, budget);
+    LogEndCalls local = new LocalLogEnds(node::partition);
+    node.addRoutes(LogEndCallCodec.routes(local, node.endpointContext()));
+    return new ClusterBackupPoints(view, new CoordinatorRouter<>(InternalTopic.TRANSACTIONS, view, coordinators,
+        clients.andThen(TransactionCallCodec::remote), clock), groups.forBroker(), local,
+        clients.andThen(LogEndCallCodec::remote));
   }
 
   @Bean

@@ -12,6 +12,7 @@ import io.ottla.broker.records.RecordGateway;
 import io.ottla.broker.records.RecordGatewayFactory;
 import io.ottla.broker.records.direct.DirectGateway;
 import io.ottla.broker.transaction.AtomicWriteGateway;
+import io.ottla.broker.transaction.BackupPointGateway;
 import io.ottla.broker.transaction.TransactionGateway;
 import java.lang.reflect.Executable;
 import java.util.ArrayList;
@@ -37,6 +38,6 @@ class ClientApiWiringTest {
         .as("take a facade instead")
         .doesNotContain(RecordGateway.class, GroupGateway.class, AdminGateway.class, RecordGatewayFactory.class,
             GroupGatewayFactory.class, AdminGatewayFactory.class, DirectGateway.class, TransactionGateway.class,
-            QueueCoordinators.class, QueueCalls.class, AtomicWriteGateway.class));
+            QueueCoordinators.class, QueueCalls.class, AtomicWriteGateway.class, BackupPointGateway.class));
   }
 }

@@ -6,31 +6,25 @@ import io.ottla.cli.client.ClusterClient;
 import io.ottla.cli.client.Credentials;
 import io.ottla.cli.client.Maintenance;
 import io.ottla.cli.client.Schemas;
-import io.ottla.cli.client.Topics;
 import io.ottla.cli.client.Topics.Summary;
-import io.ottla.cli.consume.ConsumeRun;
-import io.ottla.cli.consume.ReadFormat;
 import io.ottla.cli.terminal.CommandFailure;
 import io.ottla.cli.terminal.Console;
-import io.ottla.cli.terminal.Console.Terminals;
 import io.ottla.cli.terminal.ExitCode;
 import io.ottla.cli.terminal.Json;
 import java.io.IOException;
-import java.io.InputStream;
-import java.io.PrintStream;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
-import java.util.stream.IntStream;
+import java.util.SortedMap;
+import java.util.TreeMap;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Writes an online backup of a cluster to a directory. Group offsets and queue positions are copied before the
- * records, so that none of them is beyond the records in the backup.
+ * Writes an online backup of a cluster to a directory. Queue positions are copied before the {@link BackupPoint} is
+ * taken, so that none of them is beyond the records in the backup.
  */
 public final class Backup {
   /**
@@ -46,19 +40,17 @@ public final class Backup {
   private final ClusterClient client;
   private final @Nullable Credentials credentials;
   private final Duration transactionWait;
-  private final Topics topics;
   private final Maintenance maintenance;
 
   /**
    * @param credentials the client for users, API keys, ACLs and quotas, or null to exclude them from the backup
-   * @param transactionWait how long to wait for the transactions that are open when the backup starts
+   * @param transactionWait how long to wait for the transactions that are open at the backup's point
    */
   public Backup(Console console, ClusterClient client, @Nullable Credentials credentials, Duration transactionWait) {
     this.transactionWait = transactionWait;
     this.console = console;
     this.client = client;
     this.credentials = credentials;
-    this.topics = new Topics(client);
     this.maintenance = new Maintenance(client);
   }
 
@@ -88,22 +80,21 @@ public final class Backup {
       }
     }
     int exitCode = addCredentials(cluster);
-    cluster.set("groups", StoredGroups.read(client));
     boolean groupConfigs = new StoredGroupConfigs(console, client).save(cluster);
     QueueBackup queues = QueueBackup.read(console, client);
-    var described = cluster.putArray("topics");
-    List<Summary> all = topics.list().stream().filter(topic -> !topic.internal()).toList();
-    boolean stable = !withRecords || new OpenTransactions(console, topics).await(all, transactionWait);
-    for (Summary topic : all) {
+    RecordBackup records = new RecordBackup(console, client, directory);
+    cluster.set("groups", withRecords ? records.begin(transactionWait).groups() : StoredGroups.read(client));
+    SortedMap<String, JsonNode> described = new TreeMap<>();
+    for (Summary topic : records.topics()) {
       try {
         ObjectNode one = Json.object().put("name", topic.name()).put("partitions", topic.partitions())
             .put("replication_factor", topic.replicationFactor());
         one.set("configs", changed(maintenance.configs(topic.name()), "DYNAMIC_TOPIC_CONFIG"));
         new Schemas(client).get(topic.name()).ifPresent(schema -> one.put(SCHEMA, schema.document()));
         if (withRecords) {
-          writeRecords(directory, topic);
+          records.copy(topic.name());
         }
-        described.add(one);
+        described.put(topic.name(), one);
       } catch (CommandFailure failure) {
         if (failure.exitCode() != ExitCode.NOT_FOUND) {
           throw failure;
@@ -112,6 +103,8 @@ public final class Backup {
         console.printErr("topic " + topic.name() + " was deleted during the backup");
       }
     }
+    cluster.putArray("topics").addAll(described.values());
+    boolean stable = !withRecords || records.finish();
     // The schemas are copied after the records, so that they include the schema of every record.
     StoredRegistry.Saved registry =
         withSchemas ? StoredRegistry.save(console, client, directory, cluster) : StoredRegistry.Saved.NOTHING;
@@ -170,20 +163,5 @@ public final class Backup {
       }
     }
     return changed;
-  }
-
-  private void writeRecords(BackupDirectory directory, Summary topic) throws IOException, InterruptedException {
-    List<Integer> partitions = IntStream.range(0, topic.partitions()).boxed().toList();
-    PrintStream file = new PrintStream(directory.writeRecords(topic.name()), false, StandardCharsets.UTF_8);
-    try (file) {
-      Console out = new Console(InputStream.nullInputStream(), file, console.err(), Terminals.NONE, false);
-      new ConsumeRun(out, client,
-          new ConsumeRun.Request(topic.name(), partitions, true, null, null, false, -1, false, false, false,
-              ReadFormat.BINARY))
-          .run();
-    }
-    if (file.checkError()) { // also detects a failure to write the last bytes on close
-      throw new IOException("the records of " + topic.name() + " could not be written to " + directory.path());
-    }
   }
 }

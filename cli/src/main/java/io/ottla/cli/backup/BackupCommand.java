@@ -17,7 +17,9 @@ import picocli.CommandLine.Parameters;
     footer = {"", "Examples:", "  ottla backup /backups/monday",
         "  ottla backup /backups/tuesday --server http://broker:8082",
         "  ottla backup /backups/state-0900 --without-records", "",
-        "Each partition is copied up to the end offset that it has when its copy starts.", "",
+        "All partitions and group offsets are copied as of one point in time, with each transaction completely or not "
+            + "at all.",
+        "",
         "Users, API keys, ACLs and quotas are read with the nodes' secret from the controllers of the local cluster "
             + "or of OTTLA_CONTROLLERS. The backup then contains hashes of passwords and API keys, but not the "
             + "secrets themselves. Protect it as you would a node's disk."})
@@ -33,7 +35,7 @@ public final class BackupCommand extends ClientCommand {
           + "--mirror`.")
   private boolean withoutRecords;
   @Option(names = "--transaction-wait", paramLabel = "DURATION", converter = Durations.class, defaultValue = "2m",
-      description = "How long to wait for the transactions that are open when the backup starts (default: 2m).")
+      description = "How long to wait for the transactions that are open at the backup's point in time (default: 2m).")
   private Duration transactionWait = Duration.ZERO;
 
   @Override

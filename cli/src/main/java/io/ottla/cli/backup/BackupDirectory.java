@@ -10,6 +10,7 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
 import java.io.Writer;
+import java.nio.channels.Channels;
 import java.nio.channels.FileChannel;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -17,6 +18,7 @@ import java.nio.file.StandardCopyOption;
 import java.nio.file.StandardOpenOption;
 import java.nio.file.attribute.FileAttribute;
 import java.nio.file.attribute.PosixFilePermissions;
+import java.util.Set;
 import java.util.stream.Stream;
 import java.util.zip.GZIPInputStream;
 import java.util.zip.GZIPOutputStream;
@@ -55,9 +57,11 @@ record BackupDirectory(Path path) {
     return path.resolve("topics").resolve(topic + ".ndjson.gz");
   }
 
-  OutputStream writeRecords(String topic) throws IOException {
-    Path file = Files.createFile(recordsFile(topic), FOR_OWNER_ONLY);
-    return new BufferedOutputStream(new GZIPOutputStream(Files.newOutputStream(file), BUFFER_BYTES), BUFFER_BYTES);
+  /** Adds a gzip member to a topic's file, which is created if it does not exist. */
+  OutputStream appendRecords(String topic) throws IOException {
+    OutputStream file = Channels.newOutputStream(Files.newByteChannel(recordsFile(topic),
+        Set.of(StandardOpenOption.CREATE, StandardOpenOption.APPEND), FOR_OWNER_ONLY));
+    return new BufferedOutputStream(new GZIPOutputStream(file, BUFFER_BYTES), BUFFER_BYTES);
   }
 
   InputStream readRecords(String topic) throws IOException {

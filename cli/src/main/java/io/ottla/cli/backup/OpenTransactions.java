@@ -3,18 +3,17 @@ package io.ottla.cli.backup;
 import io.ottla.cli.client.Maintenance.Partition;
 import io.ottla.cli.client.Topics;
 import io.ottla.cli.client.Topics.Offsets;
-import io.ottla.cli.client.Topics.Summary;
 import io.ottla.cli.terminal.CommandFailure;
 import io.ottla.cli.terminal.Console;
 import io.ottla.cli.terminal.ExitCode;
 import java.time.Duration;
 import java.util.LinkedHashMap;
-import java.util.List;
 import java.util.Optional;
 import java.util.SequencedMap;
+import java.util.TreeMap;
 
 /**
- * Waits for the transactions that are open when a backup starts. An open transaction hides all later records of its
+ * Waits for the transactions that are open at a backup's point. An open transaction hides all later records of its
  * partition, including acknowledged ones. A backup without those records could contain a group's offset but lack the
  * output that the group produced before it committed that offset.
  */
@@ -32,15 +31,13 @@ final class OpenTransactions {
     this.topics = topics;
   }
 
-  /** Waits until all records that the topics have now are readable, and returns false after a timeout. */
-  boolean await(List<Summary> all, Duration timeout) throws InterruptedException {
-    for (Summary topic : all) {
-      for (int number = 0; number < topic.partitions(); number++) {
-        Partition partition = new Partition(topic.name(), number);
-        offsets(partition).filter(range -> range.end() < range.highWatermark())
-            .ifPresent(range -> pending.put(partition, range.highWatermark()));
+  /** Waits until all records below the point are readable, and returns false after a timeout. */
+  boolean await(BackupPoint point, Duration timeout) throws InterruptedException {
+    new TreeMap<>(point.topics()).forEach((topic, ends) -> {
+      for (int number = 0; number < ends.partitions().size(); number++) {
+        pending.put(new Partition(topic, number), ends.partitions().get(number).highWatermark());
       }
-    }
+    });
     long startNanos = System.nanoTime();
     boolean reported = false;
     while (!pending.isEmpty() && System.nanoTime() - startNanos < timeout.toNanos()) {
@@ -75,11 +72,12 @@ final class OpenTransactions {
 
   /** Returns the last stable offset of a pending partition, unless it has reached the awaited offset. */
   private Optional<Long> hiddenFrom(Partition partition) {
-    return offsets(partition).map(Offsets::end).filter(end -> end < pending.getOrDefault(partition, 0L));
+    return offsets(topics, partition).filter(range -> range.end() < range.highWatermark()).map(Offsets::end)
+        .filter(end -> end < pending.getOrDefault(partition, 0L));
   }
 
   /** Returns empty if the topic was deleted, which the backup reports when it copies the topic. */
-  private Optional<Offsets> offsets(Partition partition) {
+  static Optional<Offsets> offsets(Topics topics, Partition partition) {
     try {
       return Optional.of(topics.offsets(partition.topic(), partition.number()));
     } catch (CommandFailure failure) {

@@ -67,18 +67,29 @@ final class StoredGroups {
     ArrayNode all = Json.array();
     for (JsonNode listed : new Groups(client).list()) {
       String name = listed.path("consumer_group_id").asText();
-      ObjectNode group = all.addObject().put("group", name);
-      group.putArray(COMMITS);
-      for (Position position : positions(client, name)) {
-        ObjectNode one = group.withArrayProperty(position.start() ? STARTS : COMMITS).addObject()
-            .put("topic", position.partition().topic()).put("partition", position.partition().number())
-            .put("offset", position.offset());
-        if (!position.metadata().isEmpty()) {
-          one.put("metadata", position.metadata());
-        }
-      }
+      add(all, name, positions(client, name));
     }
     return all;
+  }
+
+  /** Converts the groups of a {@link BackupPoint} to the format of {@code cluster.json}. */
+  static JsonNode of(JsonNode groups) {
+    ArrayNode all = Json.array();
+    groups.forEach(group -> add(all, group.path("group").asText(), positions(group)));
+    return all;
+  }
+
+  private static void add(ArrayNode all, String name, List<Position> positions) {
+    ObjectNode group = all.addObject().put("group", name);
+    group.putArray(COMMITS);
+    for (Position position : positions) {
+      ObjectNode one = group.withArrayProperty(position.start() ? STARTS : COMMITS).addObject()
+          .put("topic", position.partition().topic()).put("partition", position.partition().number())
+          .put("offset", position.offset());
+      if (!position.metadata().isEmpty()) {
+        one.put("metadata", position.metadata());
+      }
+    }
   }
 
   private static List<Position> positions(ClusterClient client, String group) {
@@ -86,7 +97,11 @@ final class StoredGroups {
     if (reply.status() == 404) { // The group was deleted after it was listed.
       return List.of();
     }
-    return ClusterClient.checked(reply).json().path("offsets").valueStream()
+    return positions(ClusterClient.checked(reply).json());
+  }
+
+  private static List<Position> positions(JsonNode group) {
+    return group.path("offsets").valueStream()
         .map(one -> new Position(new Partition(one.path("topic_name").asText(), one.path("partition_id").asInt()),
             one.path("offset").asLong(), one.path("commit_metadata").asText(""), one.path("is_start").asBoolean()))
         .toList();

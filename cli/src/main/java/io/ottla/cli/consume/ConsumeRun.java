@@ -49,6 +49,7 @@ public final class ConsumeRun {
    * not valid in a re-created topic of the same name.
    */
   private volatile String topicId = "";
+  private Selection selection = (_, _) -> true;
 
   /**
    * The options of a run.
@@ -87,7 +88,33 @@ public final class ConsumeRun {
    * {@code --follow}, only the record limit applies. Returns the exit code.
    */
   public int run() throws InterruptedException {
-    List<Span> spans = request.partitions().stream().map(this::span).toList();
+    return run(request.partitions().stream().map(this::span).toList());
+  }
+
+  /** The offsets of a partition from {@code start} to the exclusive {@code end}. */
+  public record Range(int partition, long start, long end) {}
+
+  /** Decides which records are printed. It is called once for each record, by one thread at a time. */
+  @FunctionalInterface
+  public interface Selection {
+    boolean includes(int partition, long offset);
+  }
+
+  /**
+   * Prints the selected records of these ranges instead of the request's partitions.
+   *
+   * @param expectedId the topic's id, or an empty string to accept any
+   * @return the topic's id, or an empty string if it is still unknown
+   */
+  public String copy(String expectedId, List<Range> ranges, Selection selected) throws InterruptedException {
+    topicId = expectedId;
+    selection = selected;
+    run(ranges.stream().map(range -> new Span(range.partition(), range.start(), range.end(), Optional.empty()))
+        .toList());
+    return topicId;
+  }
+
+  private int run(List<Span> spans) throws InterruptedException {
     List<HeldBack> heldBack = spans.stream().flatMap(span -> span.heldBack().stream()).toList();
     if (request.follow()) {
       watch.start(heldBack);
@@ -206,7 +233,7 @@ public final class ConsumeRun {
     synchronized (output) {
       for (FetchedRecord entry : request.format().records(reply)) {
         next = entry.offset() + 1;
-        if (next > span.end() || !output.print(entry))
+        if (next > span.end() || (selection.includes(span.partition(), entry.offset()) && !output.print(entry)))
           break;
       }
       output.flush();

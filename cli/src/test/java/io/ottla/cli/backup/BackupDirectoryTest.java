@@ -24,7 +24,7 @@ class BackupDirectoryTest {
 
   @Test
   void anInterruptedBackupCannotBeRestored() throws IOException {
-    BackupDirectory.create(path).writeRecords("t").close();
+    BackupDirectory.create(path).appendRecords("t").close();
     assertThatThrownBy(() -> new BackupDirectory(path).cluster()).hasMessageContaining("not contain a complete backup");
   }
 }

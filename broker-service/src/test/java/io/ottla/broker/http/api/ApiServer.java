@@ -25,6 +25,8 @@ import io.ottla.broker.security.ClientTransport;
 import io.ottla.broker.security.RequestContext;
 import io.ottla.broker.security.RequestUsage;
 import io.ottla.broker.transaction.AtomicWriteGateway;
+import io.ottla.broker.transaction.BackupPoint;
+import io.ottla.broker.transaction.BackupPointGateway;
 import io.ottla.broker.transaction.TransactionGateway;
 import io.ottla.common.config.Dialect;
 import io.ottla.common.config.NodeConfig;
@@ -118,6 +120,16 @@ final class ApiServer {
     @Scope(scopeName = "prototype", proxyMode = ScopedProxyMode.INTERFACES)
     TransactionGateway transactions(FakeCluster cluster) {
       return cluster.transactions;
+    }
+
+    @Bean
+    BackupPointGateway backupPoints(FakeCluster cluster) {
+      return (topics, groups, _) -> new BackupPoint(
+          cluster.image().topics().stream().filter(topic -> topics.test(topic.name()))
+              .map(topic -> new BackupPoint.Topic(topic.name(), topic.id(),
+                  List.of(new BackupPoint.LogEnd(0, 2, List.of(new BackupPoint.OpenTransaction(7, 1))))))
+              .toList(),
+          groups.test("billing") ? List.of(new BackupPoint.Group("billing", List.of())) : List.of());
     }
 
     @Bean

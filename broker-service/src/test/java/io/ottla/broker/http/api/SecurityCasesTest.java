@@ -197,6 +197,17 @@ class SecurityCasesTest {
   }
 
   @Test
+  void aBackupPointHasOnlyTheTopicsAndGroupsThatTheUserMayDescribe() throws Exception {
+    server.reset();
+    server.cluster.change(List.of(allow("bob", AclOperation.DESCRIBE_CONFIGS, ResourceType.CLUSTER, Acl.CLUSTER_NAME)));
+    assertThat(server.send("bob", "POST", "/backup-points", JSON, "").body()).contains("b1").doesNotContain("orders",
+        "billing");
+    server.cluster.change(List.of(allow("bob", AclOperation.READ, ResourceType.TOPIC, "orders"),
+        allow("bob", AclOperation.DESCRIBE, ResourceType.GROUP, "billing")));
+    assertThat(server.send("bob", "POST", "/backup-points", JSON, "").body()).contains("orders", "billing");
+  }
+
+  @Test
   void transactionsNeedAnAclOnTheirIdOrAlterOnTheCluster() throws Exception {
     server.reset();
     TransactionsApiTest.begin(server.cluster, "mine");

@@ -12,6 +12,8 @@ import io.ottla.broker.group.GroupCallCodec;
 import io.ottla.broker.group.GroupCalls;
 import io.ottla.broker.queue.QueueCall;
 import io.ottla.broker.queue.QueueCallCodec;
+import io.ottla.broker.transaction.LogEndCallCodec;
+import io.ottla.broker.transaction.LogEndCalls;
 import io.ottla.broker.transaction.MarkerCallCodec;
 import io.ottla.broker.transaction.MarkerCalls;
 import io.ottla.broker.transaction.TransactionCall;
@@ -46,7 +48,8 @@ final class CoordinatorExchanges {
   CoordinatorExchanges(GoldenFile golden, StreamPeer peer) {
     this.golden = golden;
     this.client = new CoordinatorClient(peer.streams.to(peer.endpoint()), CLUSTER, CLIENTS, MemoryBudget.unlimited());
-    peer.serve(List.of(ReplicaCalls.READ, ReplicaCalls.QUEUE, ReplicaCalls.TRANSACTION, ReplicaCalls.MARKERS),
+    peer.serve(List.of(ReplicaCalls.READ, ReplicaCalls.QUEUE, ReplicaCalls.TRANSACTION, ReplicaCalls.MARKERS,
+        ReplicaCalls.LOG_ENDS),
         kind -> (call, body, _) -> {
           received.put(kind, body);
           call.respond(nextResponse);
@@ -83,6 +86,13 @@ final class CoordinatorExchanges {
     request("markers " + name, ReplicaCalls.MARKERS,
         new MarkerCalls.Request(CLUSTER, marker, partitions, TIMEOUT_MS, id),
         bytes -> WireJson.read(bytes, MarkerCalls.Request.class));
+  }
+
+  void logEnds(String name, List<LogEndCalls.Led> partitions, LogEndCalls.Ends result) {
+    response("log-ends " + name, result, WireJson.write(result),
+        () -> LogEndCallCodec.remote(client).read(partitions, TIMEOUT_MS));
+    request("log-ends " + name, ReplicaCalls.LOG_ENDS, new LogEndCalls.Request(CLUSTER, partitions),
+        bytes -> WireJson.read(bytes, LogEndCalls.Request.class));
   }
 
   private <A> void response(String name, A result, byte[] encoded, Supplier<CompletableFuture<A>> send) {

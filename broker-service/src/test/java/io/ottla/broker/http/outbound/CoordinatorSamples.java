@@ -39,9 +39,12 @@ import io.ottla.broker.queue.core.ReplayWindow;
 import io.ottla.broker.queue.core.Settlement;
 import io.ottla.broker.queue.core.ShareAction;
 import io.ottla.broker.queue.core.ShareSettlements;
+import io.ottla.broker.transaction.BackupPoint;
+import io.ottla.broker.transaction.LogEndCalls;
 import io.ottla.broker.transaction.MarkerCalls;
 import io.ottla.broker.transaction.TransactionCall;
 import io.ottla.broker.transaction.core.AtomicWrite;
+import io.ottla.broker.transaction.core.CommitPause;
 import io.ottla.broker.transaction.core.TransactionDescription;
 import io.ottla.broker.transaction.core.TransactionState;
 import io.ottla.broker.transaction.core.WriteStart;
@@ -251,6 +254,11 @@ record CoordinatorSamples(CoordinatorExchanges exchanges) {
         new TransactionCall.Listing(List.of(description)));
     exchanges.transaction("find commits", new TransactionCall.FindCommits(List.of(1, 2), List.of(PRODUCER)),
         new TransactionCall.Commits(List.of(PRODUCER)));
+    TransactionCall.Stamps stamps = new TransactionCall.Stamps(Map.of(1, new CommitPause.Stamp(4, 70)));
+    exchanges.transaction("pause commits", new TransactionCall.PauseCommits(List.of(1), -5, 900), stamps);
+    exchanges.transaction("resume commits", new TransactionCall.ResumeCommits(List.of(1), -5), stamps);
+    exchanges.logEnds("with an open transaction", List.of(new LogEndCalls.Led(PARTITION, 4)), new LogEndCalls.Ends(
+        List.of(new BackupPoint.LogEnd(2, 42, List.of(new BackupPoint.OpenTransaction(PRODUCER.id(), 40))))));
     exchanges.markers("with id", "billing", new TransactionMarker(PRODUCER.id(), PRODUCER.epoch(), 4, 9, false),
         List.of(PARTITION), new MarkerCalls.Written(List.of()));
     exchanges.markers("commit with id", "billing",

@@ -31,6 +31,8 @@ public final class ReplicaCalls {
   public static final int MARKERS = 8;
   /** Measures the round trip. Both bodies are the receiver's id in four bytes. */
   public static final int PROBE = 9;
+  /** The high watermarks and open transactions of the partitions of one leader. Needs metadata level 6. */
+  public static final int LOG_ENDS = 10;
 
   private ReplicaCalls() {
   }

@@ -369,6 +369,11 @@ public final class DirectPartition {
         : Optional.of(committed.remote().endOfEpoch(epoch));
   }
 
+  /** Returns the high watermark, or throws if it may be outdated or this replica leads in another epoch. */
+  public long highWatermark(int leaderEpoch) {
+    return committed(leaderEpoch).end();
+  }
+
   /** Returns the state of the partition's idempotent producers. */
   public ProducerStates producers() {
     return committed(NO_EPOCH).log().producers().states();

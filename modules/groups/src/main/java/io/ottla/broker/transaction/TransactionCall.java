@@ -8,9 +8,11 @@ import io.ottla.broker.coordinator.core.Producer;
 import io.ottla.broker.coordinator.core.RequestOrigin;
 import io.ottla.broker.coordinator.core.TransactionalIds;
 import io.ottla.broker.transaction.core.AtomicWrite;
+import io.ottla.broker.transaction.core.CommitPause;
 import io.ottla.broker.transaction.core.TransactionDescription;
 import io.ottla.broker.transaction.core.WriteStart;
 import java.util.List;
+import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -28,7 +30,9 @@ import org.jspecify.annotations.Nullable;
     @JsonSubTypes.Type(value = TransactionCall.Abort.class, name = "abort"),
     @JsonSubTypes.Type(value = TransactionCall.Describe.class, name = "describe"),
     @JsonSubTypes.Type(value = TransactionCall.ListAll.class, name = "list"),
-    @JsonSubTypes.Type(value = TransactionCall.FindCommits.class, name = "find-commits")})
+    @JsonSubTypes.Type(value = TransactionCall.FindCommits.class, name = "find-commits"),
+    @JsonSubTypes.Type(value = TransactionCall.PauseCommits.class, name = "pause-commits"),
+    @JsonSubTypes.Type(value = TransactionCall.ResumeCommits.class, name = "resume-commits")})
 public sealed interface TransactionCall<A> {
   /** Returns the transactional id, which determines the coordinator. */
   String id();
@@ -132,4 +136,22 @@ public sealed interface TransactionCall<A> {
   }
 
   record Commits(List<Producer> producers) {}
+
+  /** See {@link CommitPause#begin}. It is routed like {@link ListAll}, and needs metadata level 6. */
+  record PauseCommits(List<Integer> partitions, long owner, int maxMs) implements TransactionCall<Stamps> {
+    @Override
+    public String id() {
+      return "";
+    }
+  }
+
+  /** See {@link CommitPause#end}. It is routed like {@link ListAll}, and needs metadata level 6. */
+  record ResumeCommits(List<Integer> partitions, long owner) implements TransactionCall<Stamps> {
+    @Override
+    public String id() {
+      return "";
+    }
+  }
+
+  record Stamps(Map<Integer, CommitPause.Stamp> byPartition) {}
 }

@@ -83,6 +83,7 @@ public final class TransactionCallCodec implements CoordinatorCodec<TransactionC
       case TransactionCall.Describe _ -> TransactionDescription.class;
       case TransactionCall.ListAll _ -> TransactionCall.Listing.class;
       case TransactionCall.FindCommits _ -> TransactionCall.Commits.class;
+      case TransactionCall.PauseCommits _,TransactionCall.ResumeCommits _ -> TransactionCall.Stamps.class;
       case TransactionCall.FromClient<?> _ -> throw new IllegalArgumentException("a local request was forwarded");
     };
     return WireJson.read(body, type);

@@ -8,7 +8,9 @@ import io.ottla.broker.runtime.Futures;
 import io.ottla.broker.transaction.core.TransactionCoordinator;
 import io.ottla.common.error.OttlaException;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.CompletableFuture;
+import java.util.stream.Collectors;
 
 /**
  * The transaction coordinators of this broker. Thread-safe. A request does not wait for its response, but it takes a
@@ -57,6 +59,8 @@ public final class TransactionCoordinators implements Feature<TransactionShard>,
             parts -> new TransactionCall.Listing(parts.flatMap(part -> part.transactions().stream()).toList()));
         case TransactionCall.FindCommits find -> Futures.merge(callEach(find.partitions(), find),
             parts -> new TransactionCall.Commits(parts.flatMap(part -> part.producers().stream()).toList()));
+        case TransactionCall.PauseCommits pause -> stamps(callEach(pause.partitions(), pause));
+        case TransactionCall.ResumeCommits resume -> stamps(callEach(resume.partitions(), resume));
         default -> runtime.coordinatorOf(call.id()).call(call);
       };
     } catch (OttlaException e) {
@@ -67,6 +71,13 @@ public final class TransactionCoordinators implements Feature<TransactionShard>,
   private <A> List<CompletableFuture<A>> callEach(List<Integer> partitions, TransactionCall<A> call) {
     List<TransactionShard> listed = partitions.stream().map(runtime::coordinator).toList();
     return listed.stream().map(shard -> shard.call(call)).toList();
+  }
+
+  private static CompletableFuture<TransactionCall.Stamps> stamps(
+      List<CompletableFuture<TransactionCall.Stamps>> responses) {
+    return Futures.merge(responses,
+        parts -> new TransactionCall.Stamps(parts.flatMap(part -> part.byPartition().entrySet().stream())
+            .collect(Collectors.toMap(Map.Entry::getKey, Map.Entry::getValue))));
   }
 
   public Stats stats() {

@@ -11,6 +11,7 @@ import io.ottla.broker.coordinator.core.StateLog;
 import io.ottla.broker.coordinator.core.StateRecord;
 import io.ottla.broker.coordinator.core.Step;
 import io.ottla.broker.partition.Leadership;
+import io.ottla.broker.transaction.core.CommitPause;
 import io.ottla.broker.transaction.core.Decision;
 import io.ottla.broker.transaction.core.TransactionCoordinator;
 import io.ottla.broker.transaction.core.TransactionDescription;
@@ -19,6 +20,7 @@ import io.ottla.common.error.OttlaException;
 import io.ottla.common.wire.WireJson;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
@@ -84,6 +86,11 @@ final class TransactionShard implements Coordinator, StateStore.Listener<Transac
 
   /** Executes a request. The future fails only with an {@link OttlaException}, and its callbacks must be short. */
   <A> CompletableFuture<A> call(TransactionCall<A> call) {
+    if (call instanceof TransactionCall.PauseCommits pause) {
+      @SuppressWarnings("unchecked") // the type that the request declares
+      CompletableFuture<A> stamps = (CompletableFuture<A>) pauseCommits(pause);
+      return stamps;
+    }
     Request<A> request = new Request<>(call);
     CompletableFuture<A> committed = store().submit(request);
     if (!(call instanceof TransactionCall.EndWrite || call instanceof TransactionCall.BeginWrite
@@ -104,7 +111,23 @@ final class TransactionShard implements Coordinator, StateStore.Listener<Transac
     return response;
   }
 
-  /** A request that is executed once more if it has found the previous transaction's markers in flight. */
+  private CompletableFuture<TransactionCall.Stamps> pauseCommits(TransactionCall.PauseCommits call) {
+    AtomicBoolean begun = new AtomicBoolean();
+    return store().submit((core, now, _) -> switch (begun.getAndSet(true) ? core.pause().awaitMarkers()
+        : core.pause().begin(call.owner(), call.maxMs(), now)) {
+      case Step.Done<CommitPause.Stamp> done -> new Step.Done<>(done.result().map(this::stamps));
+      case Step.Wait<CommitPause.Stamp> wait -> new Step.Wait<TransactionCall.Stamps>(wait.keys(), wait.untilMs());
+    });
+  }
+
+  private TransactionCall.Stamps stamps(CommitPause.Stamp stamp) {
+    return new TransactionCall.Stamps(Map.of(number(), stamp));
+  }
+
+  /**
+   * A request that is executed once more if it has found the previous transaction's markers in flight. A commit first
+   * waits for the end of a {@link CommitPause}.
+   */
   private final class Request<A> implements StateStore.Request<TransactionCoordinator, A> {
     private final TransactionCall<A> call;
     private boolean waited;
@@ -120,6 +143,10 @@ final class TransactionShard implements Coordinator, StateStore.Listener<Transac
       if (abandoned) {
         return waitForMarkers(call.id(), now); // the store drops the request
       }
+      Step<A> delayed = commits(call) ? core.pause().delayCommit(call.id()) : null;
+      if (delayed != null) {
+        return delayed;
+      }
       CoordinatorResult<A> result = execute(core, call, null, now);
       if (!(result.result() instanceof CoordinatorResult.Rejected<A>(ErrorCode error, _))) {
         ending = core.isEnding(call.id());
@@ -129,6 +156,15 @@ final class TransactionShard implements Coordinator, StateStore.Listener<Transac
       }
       return new Step.Done<>(result);
     }
+  }
+
+  private static boolean commits(TransactionCall<?> call) {
+    return switch (call) {
+      case TransactionCall.FromClient<?> client -> commits(client.request());
+      case TransactionCall.End end -> end.commit();
+      case TransactionCall.EndWrite end -> end.result() != null;
+      default -> false;
+    };
   }
 
   private static <A> Step<A> waitForMarkers(String id, Now now) {
@@ -165,6 +201,8 @@ final class TransactionShard implements Coordinator, StateStore.Listener<Transac
       case TransactionCall.ListAll list -> list(core, list).map(TransactionCall.Listing::new);
       case TransactionCall.FindCommits find ->
           core.committed(Set.copyOf(find.producers())).map(TransactionCall.Commits::new);
+      case TransactionCall.ResumeCommits resume -> core.pause().end(resume.owner(), now).map(this::stamps);
+      case TransactionCall.PauseCommits _ -> throw new IllegalArgumentException("a pause has several steps");
     };
   }
 
@@ -191,6 +229,9 @@ final class TransactionShard implements Coordinator, StateStore.Listener<Transac
   public void afterOperation(TransactionCoordinator core) {
     StateStore<TransactionCoordinator> store = store();
     bytes = core.bytes();
+    if (!core.pause().isActive()) {
+      store.wake(CommitPause.Event.RESUMED);
+    }
     core.takeDecisions().forEach(decision -> store.afterUnlock(() -> store.onceCommitted(decision.offset(),
         services.scheduler(), () -> writeMarkers(decision))));
   }
@@ -207,6 +248,7 @@ final class TransactionShard implements Coordinator, StateStore.Listener<Transac
           core.complete(decision, now);
           (decision.marker().commit() ? totals.committed() : totals.aborted()).increment();
           store().wake(decision.id());
+          store().wake(CommitPause.Event.MARKERS_WRITTEN);
         });
       }
     }).exceptionally(failure -> {

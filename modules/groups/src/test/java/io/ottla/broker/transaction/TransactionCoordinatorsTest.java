@@ -167,6 +167,91 @@ class TransactionCoordinatorsTest {
     return committed(new TransactionCall.EndWrite(KEY, producer, "result", false));
   }
 
+  private CompletableFuture<TransactionCall.Stamps> pause(long owner) {
+    return committed(new TransactionCall.PauseCommits(List.of(0), owner, Integer.MAX_VALUE));
+  }
+
+  private TransactionCall.Stamps resume(long owner) {
+    return committed(new TransactionCall.ResumeCommits(List.of(0), owner)).resultNow();
+  }
+
+  @Test
+  void aPauseDelaysACommitUntilItsOwnerEndsIt() {
+    Producer producer = ongoing(one);
+    TransactionCall.Stamps before = pause(1).resultNow();
+    CompletableFuture<Producer> commit = committed(new TransactionCall.End(ID, producer, true, false));
+    assertThat(pause(2).resultNow()).isEqualTo(before);
+    assertThat(resume(2)).isEqualTo(before);
+    assertThat(commit).isNotDone();
+    assertThat(resume(1)).isEqualTo(before);
+    assertThat(commit).isCompleted();
+  }
+
+  @Test
+  void aPauseDelaysNeitherTheStartNorTheAbortOfATransaction() {
+    TransactionCall.Stamps before = pause(1).resultNow();
+    assertThat(committed(new TransactionCall.End(ID, ongoing(one), false, false))).isCompleted();
+    assertThat(resume(1)).isEqualTo(before);
+  }
+
+  @Test
+  void aPauseWaitsForTheMarkersOfEarlierCommits() {
+    decided(one);
+    CompletableFuture<TransactionCall.Stamps> paused = pause(1);
+    assertThat(paused).isNotDone();
+    sent.getFirst().succeed();
+    commit();
+    assertThat(paused).isCompleted();
+  }
+
+  @Test
+  void aPauseFailsIfAMarkerIsNotWrittenInTime() {
+    decided(one);
+    CompletableFuture<TransactionCall.Stamps> paused = pause(1);
+    pass(1_000);
+    assertFailed(ErrorCode.BUSY, paused);
+  }
+
+  @Test
+  void repeatedRequestsNeitherExtendAPauseNorStartTheNextOneAtOnce() {
+    Producer producer = ongoing(one);
+    TransactionCall.Stamps before = pause(1).resultNow();
+    CompletableFuture<Producer> commit = send(new TransactionCall.End(ID, producer, true, false));
+    pass(800);
+    assertThat(pause(1)).isCompleted();
+    pass(200);
+    commit();
+    assertThat(commit).isCompleted();
+    assertThat(resume(1)).isNotEqualTo(before);
+    sent.getFirst().succeed();
+    pass(2_900);
+    assertFailed(ErrorCode.BUSY, pause(2));
+    pass(100);
+    assertThat(pause(2)).isCompleted();
+  }
+
+  @Test
+  void aPauseDoesNotMakeTheCommitThatItDelaysTimeOut() {
+    Producer producer = ongoing(one);
+    pass(TIMEOUT_MS - 1);
+    assertThat(pause(1)).isCompleted();
+    CompletableFuture<Producer> commit = send(new TransactionCall.End(ID, producer, true, false));
+    pass(1_000);
+    commit();
+    assertThat(commit).isCompleted();
+  }
+
+  @Test
+  void aNewCoordinatorHasNoPauseAndAnotherStamp() {
+    Producer producer = ongoing(one);
+    TransactionCall.Stamps before = pause(1).resultNow();
+    elect();
+    pass(0);
+    pass(0);
+    assertThat(resume(1)).isNotEqualTo(before);
+    assertThat(committed(new TransactionCall.End(ID, producer, true, false))).isCompleted();
+  }
+
   @Test
   void aDecisionIsRevealedToTheClientAndThePartitionsOnlyAfterItsCommit() {
     Producer producer = ongoing(one);

@@ -25,12 +25,15 @@ final class TransactionContext {
   private final int coordinatorEpoch;
   private final int maxTimeoutMs;
   private final List<Decision> decisions = new ArrayList<>();
+  /** The end offset of the latest commit decision, or of the log at the load. */
+  private long commitOffset;
 
   TransactionContext(TransactionStore store, ProducerIds producerIds, int coordinatorEpoch, int maxTimeoutMs) {
     this.store = store;
     this.producerIds = producerIds;
     this.coordinatorEpoch = coordinatorEpoch;
     this.maxTimeoutMs = maxTimeoutMs;
+    this.commitOffset = store.endOffset();
   }
 
   TransactionStore store() {
@@ -97,8 +100,15 @@ final class TransactionContext {
   /** Stores a prepared transaction, and queues its markers. */
   Transaction decide(Transaction prepared, Now now) {
     store.put(prepared, now);
+    if (prepared.state().isCommitted()) {
+      commitOffset = store.endOffset();
+    }
     queueMarkers(prepared);
     return prepared;
+  }
+
+  CommitPause.Stamp stamp() {
+    return new CommitPause.Stamp(coordinatorEpoch, commitOffset);
   }
 
   /** Aborts an ongoing transaction with the next epoch, so that its producer cannot continue it. */

@@ -27,6 +27,7 @@ public final class TransactionCoordinator implements StateMachine {
   private final TransactionContext context;
   private final ClientTransactions clients;
   private final AtomicWrites writes;
+  private final CommitPause pause;
   private long timedOut;
 
   /**
@@ -51,6 +52,7 @@ public final class TransactionCoordinator implements StateMachine {
     context = new TransactionContext(store, producerIds, log.epoch(), maxTimeoutMs);
     clients = new ClientTransactions(context);
     writes = new AtomicWrites(context);
+    pause = new CommitPause(context);
     store.restore(records, now);
     store.open().stream().filter(value -> value.state().isPrepared()).forEach(context::queueMarkers);
   }
@@ -61,6 +63,10 @@ public final class TransactionCoordinator implements StateMachine {
 
   public AtomicWrites writes() {
     return writes;
+  }
+
+  public CommitPause pause() {
+    return pause;
   }
 
   /** Returns the ids whose stored value cannot be parsed. Their requests are rejected, and listings omit them. */
@@ -100,8 +106,8 @@ public final class TransactionCoordinator implements StateMachine {
   }
 
   /**
-   * Aborts the transactions that have timed out or whose broker is gone, removes expired ids, and appends the deferred
-   * records. Must be called several times a second.
+   * Aborts the transactions that have timed out or whose broker is gone, removes expired ids, appends the deferred
+   * records, and ends an expired pause. Must be called several times a second.
    *
    * @param inService tests whether the broker with a given epoch still serves clients
    * @throws io.ottla.common.error.OttlaException if an append fails; the next tick continues
@@ -110,7 +116,10 @@ public final class TransactionCoordinator implements StateMachine {
     if (store.isClosed()) {
       return;
     }
-    for (Transaction value : store.open()) {
+    // A commit that a pause has delayed runs before the next tick, so that the pause cannot make it time out.
+    List<Transaction> mayTimeOut = pause.isActive() ? List.of() : store.open();
+    pause.tick(now);
+    for (Transaction value : mayTimeOut) {
       boolean orphaned = value.write() != null && !inService.test(value.write().server());
       if (value.state() == TransactionState.ONGOING && (orphaned || store.hasTimedOut(value, now))) {
         context.abort(value, true, now);

@@ -10,6 +10,8 @@ enum Anomaly {
   LOST_WRITE,
   /** Only a part of a transaction is committed. */
   TORN_TRANSACTION,
+  /** A backup has only a part of the records and offsets of a transaction. */
+  TORN_BACKUP,
   /** A record, an atomic write or the output for an input record is committed twice. */
   DUPLICATE,
   /** A consumer has read a record at an offset at which the log does not keep it. */

@@ -62,7 +62,11 @@ enum Bug {
   /** A consumer gets the committed offset while another offset is pending. */
   PENDING_OFFSET_IGNORED(Anomaly.DUPLICATE),
   /** Every attempt of an atomic write gets its own transactional id. */
-  IDEMPOTENCY_KEY_IGNORED(Anomaly.DUPLICATE);
+  IDEMPOTENCY_KEY_IGNORED(Anomaly.DUPLICATE),
+  /** A backup does not compare the stamps, so it misses that its pause has expired or its coordinator has changed. */
+  BACKUP_TRUSTS_ITS_PAUSE(Anomaly.TORN_BACKUP),
+  /** A backup takes the last stable offsets instead of the high watermarks. */
+  BACKUP_ENDS_AT_STABLE_OFFSETS(Anomaly.TORN_BACKUP);
 
   @SuppressWarnings("ImmutableEnumChecker")
   private final Set<Anomaly> anomalies;

@@ -1,6 +1,7 @@
 package io.ottla.broker.transaction.sim;
 
 import io.ottla.broker.coordinator.core.Producer;
+import io.ottla.broker.group.core.OffsetCommit;
 import io.ottla.broker.transaction.sim.ReferenceLog.Entry;
 import io.ottla.broker.transaction.sim.ReferenceLog.Status;
 import io.ottla.broker.transaction.sim.SimTransaction.Input;
@@ -120,6 +121,33 @@ final class History {
 
   private void report(Anomaly anomaly, int value, String detail) {
     world.report(anomaly, "record " + value + " of " + batches.get(value) + " " + detail);
+  }
+
+  /** Checks that the records whose markers are below the ends, and the group's offsets, are whole transactions. */
+  void checkBackup(List<Long> ends, List<OffsetCommit> offsets) {
+    Set<Integer> copied = new HashSet<>();
+    for (int partition = 0; partition < ends.size(); partition++) {
+      long end = ends.get(partition);
+      log(partition).entries().stream().filter(entry -> entry.status == Status.COMMITTED && entry.decidedAt < end)
+          .forEach(entry -> copied.add(entry.value));
+    }
+    Map<Integer, Long> processed = new HashMap<>();
+    for (SimTransaction transaction : transactions) {
+      List<Integer> values = transaction.batches.stream().flatMap(batch -> batch.values.stream()).toList();
+      if (values.stream().anyMatch(copied::contains)) {
+        if (!copied.containsAll(values)) {
+          world.report(Anomaly.TORN_BACKUP, "the ends " + ends + " split " + transaction);
+        }
+        if (transaction.input != null) {
+          processed.merge(transaction.input.partition(), transaction.input.to(), Math::max);
+        }
+      }
+    }
+    Map<Integer, Long> stored = new HashMap<>();
+    offsets.forEach(one -> stored.put(one.partition().partition(), one.position().offset()));
+    if (!stored.equals(processed)) {
+      world.report(Anomaly.TORN_BACKUP, "the records belong to the offsets " + processed + ", but not to " + stored);
+    }
   }
 
   // ---- checks of the whole history

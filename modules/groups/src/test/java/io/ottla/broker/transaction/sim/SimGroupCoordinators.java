@@ -83,6 +83,12 @@ final class SimGroupCoordinators {
         .serve(reply -> respond.accept(reply.isOk() ? offsetIn(reply.value(), input) : reply.asRejection()));
   }
 
+  /** Returns a backup's request for the committed offsets. It goes to the current leader, as after a catch-up. */
+  Endpoint<List<OffsetCommit>> committed() {
+    return respond -> network.respond(topic.at(partition.leader()).call(new GroupCall.Committed(GROUP, true), 0),
+        respond);
+  }
+
   private static GroupCall<KafkaOffsets.Fetched> fetchOf(int input) {
     return GroupCall.Local.immediate(GROUP,
         (core, now) -> core.kafkaOffsets().fetchStable(GROUP, List.of(new TopicPartition(INPUT, input)), now));

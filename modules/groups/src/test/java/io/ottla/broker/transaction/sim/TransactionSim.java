@@ -22,6 +22,7 @@ final class TransactionSim {
   private final Cluster cluster;
   private final Consumers consumers;
   private final SimHangingResolver resolver;
+  private final SimBackup backup;
   private final List<KafkaClient.Settings> kafkaClients =
       List.of(new KafkaClient.Settings("old", false, KafkaClient.NO_INPUT),
           new KafkaClient.Settings("new", true, KafkaClient.NO_INPUT),
@@ -33,6 +34,7 @@ final class TransactionSim {
     cluster = new Cluster(world);
     consumers = new Consumers(cluster);
     resolver = new SimHangingResolver(cluster);
+    backup = new SimBackup(cluster);
   }
 
   /** Runs the simulation, and returns the first anomaly of each kind. */
@@ -56,6 +58,10 @@ final class TransactionSim {
 
   long acknowledged() {
     return cluster.history.acknowledged();
+  }
+
+  long backupPoints() {
+    return backup.points;
   }
 
   /** Returns how often the coordinators have confirmed that a transaction that a leader had seen open has ended. */
@@ -88,6 +94,10 @@ final class TransactionSim {
     }
     if (world.chance(30)) { // in these runs, one partition forgets most markers before the producer's next batch
       duringFaults(3, () -> cluster.leaders.partitions().get(1).replicas().forEach(SimReplica::expireProducers));
+    }
+    if (world.has(Bug.BACKUP_TRUSTS_ITS_PAUSE) || world.has(Bug.BACKUP_ENDS_AT_STABLE_OFFSETS)
+        || (world.has(Bug.NONE) && world.chance(70))) {
+      duringFaults(25, backup::attempt);
     }
   }
 

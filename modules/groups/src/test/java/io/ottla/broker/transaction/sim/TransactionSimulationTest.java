@@ -48,16 +48,19 @@ class TransactionSimulationTest {
     LongAdder acknowledged = new LongAdder();
     LongAdder removedMarkers = new LongAdder();
     LongAdder suspected = new LongAdder();
+    LongAdder backupPoints = new LongAdder();
     SEEDS.forEach(seed -> {
       TransactionSim simulation = new TransactionSim(seed, Bug.NONE, SEEDS.isReplay() ? System.out::println : null);
       assertThat(simulation.run()).as("anomalies").isEmpty();
       acknowledged.add(simulation.acknowledged());
       removedMarkers.add(simulation.removedMarkers());
       suspected.add(simulation.suspected());
+      backupPoints.add(simulation.backupPoints());
     }, runs -> {
       assertThat(acknowledged.sum()).as("acknowledged transactions").isGreaterThan(10L * runs);
       assertThat(removedMarkers.sum()).as("markers that compaction has removed").isGreaterThan(runs);
       assertThat(suspected.sum()).as("transactions that appeared to hang").isGreaterThan(runs / 2);
+      assertThat(backupPoints.sum()).as("backup points").isGreaterThan(runs);
     });
   }
 

@@ -1,0 +1,160 @@
+package io.ottla.cli;
+
+import static com.github.tomakehurst.wiremock.client.WireMock.aResponse;
+import static com.github.tomakehurst.wiremock.client.WireMock.containing;
+import static com.github.tomakehurst.wiremock.client.WireMock.equalTo;
+import static com.github.tomakehurst.wiremock.client.WireMock.get;
+import static com.github.tomakehurst.wiremock.client.WireMock.jsonResponse;
+import static com.github.tomakehurst.wiremock.client.WireMock.okJson;
+import static com.github.tomakehurst.wiremock.client.WireMock.post;
+import static com.github.tomakehurst.wiremock.client.WireMock.urlPathEqualTo;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import com.github.tomakehurst.wiremock.stubbing.Scenario;
+import io.ottla.cli.Cli.Outcome;
+import io.ottla.cli.terminal.ExitCode;
+import io.ottla.cli.terminal.Json;
+import java.io.IOException;
+import java.io.InputStream;
+import java.nio.ByteBuffer;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.stream.Collectors;
+import java.util.stream.LongStream;
+import java.util.zip.GZIPInputStream;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.RegisterExtension;
+import org.junit.jupiter.api.io.TempDir;
+
+/** Backs up the only partition of topic {@code t} while transactions write to it. */
+class BackupTransactionsTest {
+  private static final String C = StubbedServer.CLUSTER;
+  private static final String RECORDS = "/topics/t/partitions/0/records";
+
+  @RegisterExtension
+  private static final StubbedServer SERVER = new StubbedServer();
+  @TempDir
+  private Path home;
+
+  @BeforeEach
+  void cluster() {
+    SERVER.answerEmptyLists();
+    for (String nothing : List.of("/broker-configs", "/consumer-groups", "/topics/t/configs")) {
+      SERVER.answer(C + nothing, "{\"data\":[]}");
+    }
+    SERVER.answer(C + "/topics", "{\"data\":[{\"topic_name\":\"t\",\"partitions_count\":1}]}");
+  }
+
+  private static String point(String topicId, long highWatermark, String open) {
+    return """
+        {"topics":[{"topic":"t","topic_id":"%s","partitions":[{"high_watermark":%d,"open_transactions":[%s]}]}],
+        "groups":[{"group":"g","offsets":[{"topic_name":"t","partition_id":0,"offset":1}]}]}"""
+        .formatted(topicId, highWatermark, open);
+  }
+
+  /** The first request for the offsets gets the first end, and all later requests get the second. */
+  private static void ends(long first, long later) {
+    for (String state : List.of(Scenario.STARTED, "later")) {
+      SERVER.stubFor(get(urlPathEqualTo("/topics/t/partitions/0/offsets")).inScenario("ends").whenScenarioStateIs(state)
+          .willSetStateTo("later")
+          .willReturn(
+              okJson("{\"beginning_offset\":0,\"end_offset\":" + (state.equals("later") ? later : first) + "}")));
+    }
+  }
+
+  private static void page(long from, long next, long... offsets) {
+    SERVER.stubFor(get(urlPathEqualTo(RECORDS)).withQueryParam("offset", equalTo(Long.toString(from)))
+        .withHeader("Accept", containing("json"))
+        .willReturn(okJson(LongStream.of(offsets).mapToObj("{\"topic\":\"t\",\"partition\":0,\"offset\":%d}"::formatted)
+            .collect(Collectors.joining(",", "[", "]"))).withHeader("Next-Offset", Long.toString(next))
+            .withHeader("Topic-Id", "id")));
+  }
+
+  /** Serves the headers of batches with one record each, of these producers. */
+  private static void batches(long from, long... producers) {
+    ByteBuffer batches = ByteBuffer.allocate(61 * producers.length);
+    for (int i = 0; i < producers.length; i++) {
+      batches.putLong(61 * i, from + i).putInt(61 * i + 8, 49).putLong(61 * i + 43, producers[i]);
+    }
+    SERVER.stubFor(get(urlPathEqualTo(RECORDS)).withQueryParam("isolation", equalTo("read_uncommitted")).willReturn(
+        aResponse().withBody(batches.array()).withHeader("Next-Offset", Long.toString(from + producers.length))));
+  }
+
+  private Outcome backup(int exitCode) {
+    Outcome outcome = SERVER.run(new Cli(home), "backup", home.resolve("b").toString(), "--without-users");
+    assertThat(outcome.exitCode()).as(outcome.err()).isEqualTo(exitCode);
+    return outcome;
+  }
+
+  private List<Integer> copied() throws IOException {
+    try (InputStream file = new GZIPInputStream(Files.newInputStream(home.resolve("b/topics/t.ndjson.gz")))) {
+      return Json.mapper().readerFor(JsonNode.class).<JsonNode>readValues(file).readAll().stream()
+          .map(record -> record.path("offset").asInt()).toList();
+    }
+  }
+
+  @Test
+  void theTransactionsThatAreOpenAtThePointAreOmittedAlthoughTheyCommitLater() throws IOException {
+    SERVER.throttleOnce("/backup-points", 0,
+        point("id", 6, "{\"producer_id\":7,\"first_offset\":1},{\"producer_id\":8,\"first_offset\":4}"));
+    ends(9, 9);
+    batches(1, 7, 8, -1, 8, 7, -1);
+    page(0, 9, 0, 1, 2, 3, 4, 5, 6);
+    backup(ExitCode.OK);
+    assertThat(copied()).containsExactly(0, 2, 3);
+    assertThat(Json.parse(Files.readAllBytes(home.resolve("b/cluster.json"))).path("groups").toString())
+        .isEqualTo("[{\"group\":\"g\",\"offsets\":[{\"topic\":\"t\",\"partition\":0,\"offset\":1}]}]");
+  }
+
+  private static void compactedTopic(String idAtThePoint) {
+    SERVER.answer(C + "/topics/t/configs", "{\"data\":[{\"name\":\"cleanup.policy\",\"value\":\"compact\"}]}");
+    SERVER.stubFor(post("/backup-points").willReturn(okJson(point(idAtThePoint, 3, ""))));
+    ends(2, 4);
+    page(0, 2, 0, 1);
+    page(2, 4, 2, 3);
+  }
+
+  @Test
+  void aCompactedTopicIsCopiedBeforeThePointAndCompletedAfterIt() throws IOException {
+    compactedTopic("id");
+    backup(ExitCode.OK);
+    assertThat(copied()).containsExactly(0, 1, 2);
+    assertThat(SERVER.getAllServeEvents().reversed()).map(event -> event.getRequest().getUrl().replaceAll("[?].*", ""))
+        .containsSubsequence(RECORDS, "/backup-points", RECORDS);
+  }
+
+  @Test
+  void aTopicThatIsRecreatedBeforeThePointIsCopiedAgain() throws IOException {
+    compactedTopic("successor");
+    backup(ExitCode.OK);
+    assertThat(copied()).containsExactly(0, 1, 2);
+    assertThat(SERVER.getAllServeEvents()).map(event -> event.getRequest().getUrl())
+        .anyMatch(url -> url.contains("offset=0&") && url.endsWith("topic_id=successor"));
+  }
+
+  @Test
+  void withoutAPointOrdinaryWritesAndEarlierTransactionsAreNoOverlap() {
+    ends(2, 4);
+    page(0, 4, 0, 2, 3);
+    backup(ExitCode.OK);
+  }
+
+  @Test
+  void withoutAPointAMarkerBetweenTheSamplesIsAnOverlap() {
+    SERVER
+        .stubFor(post("/backup-points").willReturn(jsonResponse("{\"error_code\":40901,\"message\":\"level\"}", 409)));
+    ends(2, 4);
+    page(0, 4, 0, 2);
+    assertThat(backup(ExitCode.PARTLY_DONE).err()).contains("may have only a part of a transaction", "metadata level");
+  }
+
+  @Test
+  void withoutAPointATransactionThatHasYetToStoreItsOffsetsIsAnOverlap() {
+    SERVER.answer("/transactions", "{\"transactions\":[{\"state\":\"PrepareCommit\"}]}");
+    ends(0, 0);
+    backup(ExitCode.PARTLY_DONE);
+  }
+}
