@@ -114,6 +114,14 @@ class StrictOptionsApiTest {
     assertThat(deleteWithChunks(body).statusCode()).isEqualTo(204);
   }
 
+  /** This is the type of {@code curl -d}, which the server must not parse as parameters. */
+  @Test
+  void anEmptyObjectWithTheTypeOfAFormIsNoParameter() throws Exception {
+    assertThat(
+        ApiServer.post("/queues/jobs/pause?topic=orders", "application/x-www-form-urlencoded", "{}").statusCode())
+        .isEqualTo(404);
+  }
+
   @Test
   void aBodyInChunksOrWithoutJsonIsRejected() throws Exception {
     assertRejected(deleteWithChunks("{\"dry_run\":true}"), "its body");
