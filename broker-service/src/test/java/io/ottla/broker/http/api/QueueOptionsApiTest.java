@@ -11,8 +11,11 @@ import static org.awaitility.Awaitility.await;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import io.ottla.common.memory.MemoryUse;
+import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
 import java.time.Duration;
+import java.util.List;
+import java.util.Locale;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -116,6 +119,27 @@ class QueueOptionsApiTest {
     HttpResponse<String> response = send("POST", QUEUE + "/redrive?max_records=" + limit, body);
     assertThat(response.statusCode()).isEqualTo(400);
     assertThat(response.body()).contains("'max_records' would have no effect");
+  }
+
+  /** A retried purge would otherwise discard the jobs that have arrived since its first attempt. */
+  @Test
+  void onlyTheRequestsOfWorkersRunWithAnIdempotencyKeyThatTheyIgnore() throws Exception {
+    List<ApiDocument.Operation> changes = ApiServer.document().operations().stream()
+        .filter(one -> QueueDefinitionsApiTest.isAboutQueues(one) && !one.method().equals("get")
+            && !one.path().matches(".*/(receive|ack|release|reject|extend)"))
+        .toList();
+    assertThat(changes).extracting(ApiDocument.Operation::path).contains("/queues/{queue}/seek",
+        "/queues/{queue}/redrive", "/subscriptions/{subscription}/seek", "/subscriptions/{subscription}/rotate-secret");
+    for (ApiDocument.Operation change : changes) {
+      String body = change.path().endsWith("/seek") ? "{\"to\":\"latest\"}"
+          : change.bodies().isEmpty() ? "" : change.bodies().getFirst().getValue();
+      HttpResponse<String> response = ApiServer.send(HttpRequest.newBuilder(ApiServer.uri(change.example()))
+          .headers("Content-Type", QueueFixtures.JSON, "Idempotency-Key", "purge-1")
+          .method(change.method().toUpperCase(Locale.ROOT), HttpRequest.BodyPublishers.ofString(body)).build());
+      assertThat(response.statusCode()).as("%s", change).isEqualTo(400);
+      assertThat(response.body()).contains("'Idempotency-Key'");
+    }
+    assertThat(receive(9)).hasSize(5);
   }
 
   @Test
