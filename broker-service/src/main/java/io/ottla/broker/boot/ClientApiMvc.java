@@ -39,6 +39,7 @@ import org.springframework.web.servlet.mvc.method.annotation.RequestMappingHandl
 class ClientApiMvc implements WebMvcConfigurer {
   private static final List<String> API = List.of("/", "/brokers", "/topics", "/topics/**", "/consumers/**",
       "/admin/**", "/queues/**", "/subscriptions/**", "/transactions/**", "/storage/**", "/mirrors/**",
+      "/backup-points",
       "/v3/**", "/ottla/**");
   private static final List<String> REGISTRY =
       List.of("/subjects/**", "/schemas/**", "/compatibility/**", "/config/**", "/mode/**", "/contexts");

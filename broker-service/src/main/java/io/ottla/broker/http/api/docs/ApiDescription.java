@@ -96,7 +96,7 @@ public final class ApiDescription implements OperationCustomizer, OpenApiCustomi
       listSubscriptions putSubscription pauseSubscription resumeSubscription subscriptionPositions redriveSubscription
       seekSubscription rotateSubscriptionSecret subscriptionCheckpoint restoreSubscriptionCheckpoint
       listSubscriptionRecords cancelSubscriptionRecord makeSubscriptionRecordDue
-      writeAtomically listTransactions describeTransaction abortTransaction
+      writeAtomically listTransactions describeTransaction abortTransaction takeBackupPoint
       registerSchema listSubjects listRegisteredSchemas describeRegisteredSchema registeredSchemaText
       describeSchemaByGuid listSchemaSubjects listSchemaVersions checkSchema checkSchemaWithVersion subjectVersionText
       listSchemaReferrers describeSubjectVersion describeRegistryConfig describeSubjectConfig describeRegistryMode
