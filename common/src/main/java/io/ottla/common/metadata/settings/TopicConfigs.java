@@ -204,8 +204,8 @@ public final class TopicConfigs {
         ConfigKey.number(INDEX_INTERVAL_BYTES, "log.index.interval.bytes", 4096, 0, MAX_INT, BYTES,
             "The number of log bytes between two entries of the offset index."),
         ConfigKey.choice(KEY_FORMAT, KEY_FORMAT, KeyFormat.JSON.value(),
-            "How a key that is a JSON string is stored: `text` without quotes, `json` with them. From metadata level 6, "
-                + "a new topic gets `text` unless it is created with `json`. The value cannot be changed.",
+            "How a key that is a JSON string is stored: `text` without quotes, `json` with them. From metadata "
+                + "level 6, a new topic gets `text` unless it is created with `json`. The value cannot be changed.",
             KeyFormat.TEXT.value(), KeyFormat.JSON.value()),
         ConfigKey.number(MAX_COMPACTION_LAG_MS, "log.cleaner.max.compaction.lag.ms", MAX, 1, MAX, MILLIS,
             "The maximum time that a record remains uncompacted. When a record reaches this age, the log is compacted "
