@@ -45,7 +45,7 @@ class TopicLogConfigsTest {
           .flatMap(around -> LongStream.rangeClosed(around - 4, around + 1)).mapToObj(Long::toString),
       Stream.of("true", "false", "", "0.5", "delete", "compact", "compact,delete", "producer", "none", "uncompressed",
           "gzip", "snappy", "lz4", "zstd", "CreateTime", "LogAppendTime", "last-known-leader", "id", "full",
-          "RECORD_NAME", "io.confluent.kafka.serializers.subject.RecordNameStrategy"))
+          "text", "RECORD_NAME", "io.confluent.kafka.serializers.subject.RecordNameStrategy"))
       .toList();
 
   static Stream<ConfigKey> settings() {
