@@ -10,6 +10,7 @@ import io.ottla.cli.security.NodeCertificate;
 import io.ottla.cli.security.SecretFile;
 import io.ottla.cli.terminal.CommandFailure;
 import io.ottla.cli.terminal.Console;
+import io.ottla.cli.terminal.ExitCode;
 import io.ottla.formats.security.NodeSecret;
 import io.ottla.formats.security.NodeSecrets;
 import java.nio.file.Files;
@@ -102,6 +103,21 @@ public record Context(Console console, Path home, String java, Map<String, Strin
     return new LocalCluster(directory, directory.require());
   }
 
+  /**
+   * Returns the local cluster to connect to: the one in the specified directory or in {@code OTTLA_DATA_DIR}, or else
+   * any that is running. Fails if a named cluster is stopped, because another cluster may be listening on its ports.
+   */
+  public Optional<LocalCluster> runningCluster(@Nullable Path dataDirectory) {
+    Optional<LocalCluster> named = Optional.ofNullable(dataDirectory).or(this::namedDataDirectory)
+        .map(this::localCluster);
+    if (named.isPresent() && !named.get().isRunning()) {
+      throw new CommandFailure(ExitCode.UNREACHABLE,
+          "the local cluster in " + named.get().directory().root() + " is not running",
+          "start it with `ottla up` or `ottla dev`, or specify the address of another cluster");
+    }
+    return named.or(() -> localClusters(null).filter(LocalCluster::isRunning).findFirst());
+  }
+
   private Stream<DataDirectory> directories(@Nullable Path dataDirectory) {
     return (dataDirectory == null ? Stream.of(defaultClusterDirectory(), defaultDevDirectory()).distinct()
         : Stream.of(dataDirectory)).map(DataDirectory::new);
@@ -118,7 +134,7 @@ public record Context(Console console, Path home, String java, Map<String, Strin
   }
 
   /** Returns the directory in {@code OTTLA_DATA_DIR}, if that is set. */
-  Optional<Path> namedDataDirectory() {
+  private Optional<Path> namedDataDirectory() {
     return Optional.ofNullable(environment.get("OTTLA_DATA_DIR")).filter(text -> !text.isBlank()).map(Path::of);
   }
 }

@@ -35,11 +35,10 @@ public final class ControllerOptions {
   public List<URI> urls(Context context) {
     if (!controllers.isEmpty())
       return controllers.stream().map(ServerOptions::url).toList();
-    Path chosen = dataDirectory;
     String named = context.environment().getOrDefault("OTTLA_CONTROLLERS", "");
-    if (chosen == null && !named.isBlank())
+    if (dataDirectory == null && !named.isBlank())
       return Arrays.stream(named.split(",")).map(String::trim).map(ServerOptions::url).toList();
-    return context.localClusters(chosen).filter(cluster -> chosen != null || cluster.isRunning()).findFirst()
+    return context.runningCluster(dataDirectory)
         .orElseThrow(() -> new CommandFailure(ExitCode.NOT_FOUND, "no local cluster is running",
             "start one with `ottla up`, or specify the controllers' internal listeners with `--controller HOST:PORT` "
                 + "or OTTLA_CONTROLLERS"))

@@ -7,8 +7,6 @@ import io.ottla.cli.client.HttpTransport;
 import io.ottla.cli.local.LocalCluster;
 import io.ottla.cli.local.NodeSpec;
 import io.ottla.cli.local.RunningSettings;
-import io.ottla.cli.terminal.CommandFailure;
-import io.ottla.cli.terminal.ExitCode;
 import io.ottla.formats.security.NodeSecret;
 import java.net.URI;
 import java.nio.file.Path;
@@ -108,8 +106,7 @@ public final class ServerOptions {
   private Optional<LocalCluster> local(Context context) {
     if (!servers.isEmpty() || (dataDirectory == null && context.environment().containsKey("OTTLA_SERVER")))
       return Optional.empty();
-    return Optional.ofNullable(dataDirectory).or(context::namedDataDirectory).map(context::localCluster)
-        .or(() -> context.localClusters(null).filter(LocalCluster::isRunning).findFirst());
+    return context.runningCluster(dataDirectory);
   }
 
   private List<URI> urls(Context context) {
@@ -123,12 +120,6 @@ public final class ServerOptions {
 
   /** Returns the client URLs of the brokers, running brokers first. */
   private static List<URI> brokersOf(LocalCluster cluster) {
-    if (!cluster.isRunning()) {
-      // Another cluster may be listening on the same ports.
-      throw new CommandFailure(ExitCode.UNREACHABLE,
-          "the local cluster in " + cluster.directory().root() + " is not running",
-          "start it with `ottla up` or `ottla dev`, or specify a broker with `--server URL`");
-    }
     return cluster.spec().brokers().stream().sorted(Comparator.comparing(cluster.stopped()::contains))
         .map(node -> URI.create(new RunningSettings(cluster, node).clientUrl())).toList();
   }

@@ -7,7 +7,6 @@ import io.ottla.cli.client.HttpTransport.Call;
 import io.ottla.cli.client.HttpTransport.Result;
 import io.ottla.cli.command.BaseCommand;
 import io.ottla.cli.command.ServerOptions;
-import io.ottla.cli.local.LocalCluster;
 import io.ottla.cli.local.NodeSpec;
 import io.ottla.cli.partitions.ReplicaReports.Agreement;
 import io.ottla.cli.partitions.ReplicaReports.Replica;
@@ -88,7 +87,7 @@ final class PartitionsDescribeCommand extends BaseCommand implements Callable<In
     if (!brokers.isEmpty()) {
       return brokers.stream().map(ServerOptions::url).toList();
     }
-    return context().localClusters(dataDirectory).filter(LocalCluster::isRunning).findFirst()
+    return context().runningCluster(dataDirectory)
         .orElseThrow(() -> new CommandFailure(ExitCode.NOT_FOUND, "no local cluster is running",
             "start one with `ottla up`, or specify the brokers' internal listeners with `--broker HOST:PORT`"))
         .spec().brokers().stream().map(NodeSpec::internalUrl).map(URI::create).toList();

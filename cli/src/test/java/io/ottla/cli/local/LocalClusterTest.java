@@ -155,7 +155,8 @@ class LocalClusterTest {
   void aCommandForAStoppedClusterContactsNoOtherCluster() {
     Cli cli = new Cli(root).environment(Map.of("OTTLA_DATA_DIR", root.toString()));
     for (Outcome outcome : List.of(cli.run("topics", "list"),
-        new Cli(root).run("topics", "list", "--data-dir", root.toString()))) {
+        new Cli(root).run("topics", "list", "--data-dir", root.toString()), cli.run("quorum", "status"),
+        new Cli(root).run("metadata", "dump", "--data-dir", root.toString()))) {
       assertThat(outcome.exitCode()).isEqualTo(ExitCode.UNREACHABLE);
       assertThat(outcome.err()).contains("the local cluster in " + root + " is not running");
     }
