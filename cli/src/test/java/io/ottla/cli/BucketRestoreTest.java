@@ -16,11 +16,15 @@ import com.github.tomakehurst.wiremock.http.RequestMethod;
 import io.ottla.cli.Cli.Outcome;
 import io.ottla.cli.terminal.ExitCode;
 import java.nio.file.Path;
+import java.util.List;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /** Restores a topic of which the bucket has lost the records from offset 10. */
 class BucketRestoreTest {
@@ -66,6 +70,42 @@ class BucketRestoreTest {
     assertThat(outcome.err()).contains("lowered from 15").containsOnlyOnce("t-0: objects are missing");
     SERVER.verify(
         putRequestedFor(urlPathEqualTo(OFFSETS)).withRequestBody(matchingJsonPath("$.offsets[?(@.offset == 10)]")));
+  }
+
+  /** The checkpoint has the ends 20. Only {@code t} is restored with another end, or with transactions. */
+  @ParameterizedTest
+  @CsvSource(delimiter = '|', textBlock = """
+      {"used":true,"incomplete_topics":[]}     | 20 | true  |
+      {"used":true,"incomplete_topics":["u"]}  | 20 | true  | were behind: u;
+      {"used":true,"incomplete_topics":["v"]}  | 20 | true  |
+      {"used":true,"incomplete_topics":[]}     | 21 | false | its last checkpoint: t, u;
+      {"used":false,"incomplete_topics":[]}    | 21 | false |
+      {"used":false,"incomplete_topics":[]}    | 21 | true  | its last checkpoint: t, u;
+                                               | 21 | false |
+                                               | 20 | true  | were complete: t, u;
+      """)
+  void theTopicsThatMayLackAPartOfATransactionAreReported(@Nullable String check, long end, boolean transactional,
+      @Nullable String warning) {
+    String topic = """
+        {"name":"%s","id":"x","partitions":1,"replication_factor":1,"configs":{},
+         "remote":{"kind":"TIERED","origins":[],"logs":[{"generation":1,"start_offset":0,"end_offset":20}]}}""";
+    SERVER.answer("/storage/clusters/c0/checkpoint", """
+        {"checkpoint":{"format":2,"cluster_id":"c0","configs":{},"read_only_configs":{},"next_producer_id":0,
+         "groups":[],"topics":[%s,%s]%s}}""".formatted(topic.formatted("t"), topic.formatted("u"),
+        check == null ? "" : ",\"transactions\":" + check));
+    String log = "{\"partitions\":[{\"partition_id\":0,\"start_offset\":0,\"end_offset\":%d,\"transactional\":%b}]}";
+    SERVER.stubFor(post("/storage/restored-topics").willReturn(okJson(log.formatted(20, false))));
+    SERVER.stubFor(post("/storage/restored-topics").withRequestBody(matchingJsonPath("$[?(@.topic_name == 't')]"))
+        .willReturn(okJson(log.formatted(end, transactional))));
+    SERVER.answer(C + "/topics/u/configs", "{\"data\":[]}");
+    SERVER.stubFor(post(C + "/topics/u/configs:alter").willReturn(okJson("{}")));
+
+    for (Outcome outcome : List.of(restore("--dry-run"), restore(""))) {
+      assertThat(outcome.exitCode()).as(outcome.err()).isEqualTo(warning == null ? ExitCode.OK : ExitCode.PARTLY_DONE);
+      if (warning != null) {
+        assertThat(outcome.err()).contains("may lack a part of a committed transaction", warning);
+      }
+    }
   }
 
   @Test

@@ -9,6 +9,7 @@ import io.ottla.broker.runtime.BrokerView;
 import io.ottla.common.error.ErrorCode;
 import io.ottla.common.memory.MemoryBudget;
 import io.ottla.common.metadata.MetadataImage;
+import io.ottla.common.metadata.MetadataLevel;
 import io.ottla.common.metadata.QuorumRecovery;
 import io.ottla.common.metadata.TopicImage;
 import io.ottla.common.wire.WireJson;
@@ -50,7 +51,8 @@ public final class CheckpointWriter {
   private @Nullable Known known;
 
   /** @param currentMs the last time at which the checkpoint is known to have had the cluster's state */
-  private record Known(Name name, String digest, Coverage coverage, long currentMs) {}
+  private record Known(Name name, String digest, Coverage coverage, @Nullable TransactionCheck transactions,
+      long currentMs) {}
 
   /**
    * @param index the bucket has a checkpoint with the metadata as of this index
@@ -103,11 +105,27 @@ public final class CheckpointWriter {
       // Another broker has written a checkpoint that began later.
       return new Result(image.index(), complete, progress.problems(), null);
     }
+    Coverage coverage = coverage(newest, progress.digest(), begunMs);
+    TransactionCheck transactions = image.level() < MetadataLevel.RELEASE_0_5 ? null
+        : TransactionCheck.assumed(image, newest == null ? null : newest.transactions());
+    boolean awaitsUploads =
+        !coverage.pending().isEmpty() || (transactions != null && !transactions.incompleteTopics().isEmpty());
+    // An older image could lack an output topic, or name a deposed leader whose high watermark is too low.
+    if (awaitsUploads && view.catchUp(METADATA_WAIT)) {
+      UploadBacklog backlog = UploadBacklog.read(source, image, view.image());
+      coverage = coverage.updatedWith(backlog);
+      // An unavailable coordinator's groups can lack the offsets of an uploaded transaction.
+      if (transactions != null && complete) {
+        transactions = transactions.updatedWith(backlog, image);
+      }
+    }
     ObjectNode checkpoint = state(clusterId, image, progress);
+    if (transactions != null) {
+      transactions.addTo(checkpoint);
+    }
     String digest = Hmac.digest(WireJson.write(checkpoint));
-    Coverage coverage = coverage(newest, progress.digest(), image, begunMs);
     if (newest != null && newest.digest().equals(digest) && newest.coverage().equals(coverage)) {
-      known = complete ? new Known(newest.name(), digest, coverage, begunMs) : newest;
+      known = complete ? new Known(newest.name(), digest, coverage, transactions, begunMs) : newest;
     } else {
       AtomicLong loadedBytes = new AtomicLong();
       coverage = new CoveredSections(names,
@@ -120,7 +138,7 @@ public final class CheckpointWriter {
           .put("begun_at", Instant.ofEpochMilli(begunMs).toString());
       secrets.addEncrypted(checkpoint, image.security());
       Name written = store.put(clusterId, image.index(), timeMs, checkpoint);
-      known = new Known(written, digest, coverage, begunMs);
+      known = new Known(written, digest, coverage, transactions, begunMs);
       // A recovery may have lost topics that only the older checkpoints have.
       if (!QuorumRecovery.inProgress(image)) {
         prune(written, names, coverage);
@@ -129,16 +147,13 @@ public final class CheckpointWriter {
     return new Result(image.index(), complete, progress.problems(), coverage);
   }
 
-  /** Adds a cut if the positions have changed, and compares the pending cuts with the uploads. */
-  private Coverage coverage(@Nullable Known newest, String positions, MetadataImage image, long begunMs)
-      throws InterruptedException {
-    Coverage coverage = newest == null ? Coverage.NONE.followedBy(positions, begunMs, "", 0) : newest.coverage();
-    if (newest != null && !coverage.digest().equals(positions)) {
-      coverage = coverage.followedBy(positions, begunMs, newest.name().key(), newest.currentMs());
+  /** Adds a cut if the positions have changed. */
+  private static Coverage coverage(@Nullable Known newest, String positions, long begunMs) {
+    if (newest == null) {
+      return Coverage.NONE.followedBy(positions, begunMs, "", 0);
     }
-    // An older image could lack an output topic, or name a deposed leader whose high watermark is too low.
-    return coverage.pending().isEmpty() || !view.catchUp(METADATA_WAIT) ? coverage
-        : coverage.updatedWith(UploadBacklog.read(source, image, view.image()));
+    return newest.coverage().digest().equals(positions) ? newest.coverage()
+        : newest.coverage().followedBy(positions, begunMs, newest.name().key(), newest.currentMs());
   }
 
   /** A slow periodic write must not replace the offsets of a sync that another broker has completed meanwhile. */
@@ -188,7 +203,7 @@ public final class CheckpointWriter {
     }
     known = loaded == null ? null
         : new Known(loaded.name(), loaded.json().path(DIGEST).asText(), Coverage.of(loaded.json()),
-            loaded.name().timeMs());
+            TransactionCheck.of(loaded.json()), loaded.name().timeMs());
     return known;
   }
 

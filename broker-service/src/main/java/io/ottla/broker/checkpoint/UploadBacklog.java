@@ -9,6 +9,7 @@ import java.util.Map;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
 /** The offsets of the tiered and copied partitions that a restore from one checkpoint would lack. */
@@ -44,6 +45,13 @@ final class UploadBacklog {
       missing.put(new TopicIdPartition(topic.id(), partition),
           new Range(Math.max(uploaded, range.beginning()), range.highWatermark()));
     }
+  }
+
+  /** Returns whether all partitions of a topic in the checkpoint are known to be uploaded completely. */
+  boolean isUploaded(TopicImage topic) {
+    return IntStream.range(0, topic.partitions().size())
+        .mapToObj(partition -> missing.get(new TopicIdPartition(topic.id(), partition)))
+        .allMatch(range -> range != null && range.to() <= range.from());
   }
 
   /**

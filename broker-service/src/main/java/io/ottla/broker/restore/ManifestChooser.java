@@ -9,6 +9,7 @@ import io.ottla.broker.remote.store.Gap;
 import io.ottla.broker.remote.store.ManifestRepair;
 import io.ottla.broker.remote.store.Manifests;
 import io.ottla.broker.remote.store.Manifests.Stored;
+import io.ottla.broker.remote.store.RemoteProducers;
 import io.ottla.common.id.TopicIdPartition;
 import io.ottla.common.metadata.remote.RemoteLog;
 import io.ottla.common.metadata.remote.RemoteOrigin;
@@ -89,7 +90,7 @@ final class ManifestChooser {
     }
     losses.addAll(describeGaps(gaps, source.kind()));
     return new Choice(found == null ? null : found.stored().key(), intact, manifest, gaps,
-        describe(manifest, manifest.endOffset(), log, losses));
+        describe(manifest, manifest.endOffset(), source.kind(), log, losses));
   }
 
   /**
@@ -144,18 +145,23 @@ final class ManifestChooser {
       end = object.endOffset();
     }
     List<Gap> gaps = Gap.findAll(manifests, manifest.endingAtOrBefore(end, manifests::page));
-    return describe(manifest, end, source, describeGaps(gaps, RemoteTopic.Kind.TIERED));
+    return describe(manifest, end, RemoteTopic.Kind.TIERED, source, describeGaps(gaps, RemoteTopic.Kind.TIERED));
   }
 
-  private RestoredLog describe(Manifest manifest, long end, SourceTopic.Log source, List<String> otherLosses) {
+  private RestoredLog describe(Manifest manifest, long end, RemoteTopic.Kind kind, SourceTopic.Log source,
+      List<String> otherLosses) {
     List<String> losses = new ArrayList<>(otherLosses);
     if (end < source.endOffset()) {
       losses.add("the source had uploaded the records below offset " + source.endOffset()
           + ", but the restore has found only those below " + end);
     }
     Iterator<RemoteObject> objects = manifests.objects(manifest, 0).iterator();
+    RemoteObject last = kind == RemoteTopic.Kind.TIERED && end > manifest.startOffset()
+        ? manifest.objectAt(end - 1, manifests::page)
+        : null;
     return new RestoredLog(manifest.startOffset(), end, manifest.bytes(),
-        objects.hasNext() ? objects.next().maxTimestamp() : null, losses.isEmpty() ? null : String.join("; ", losses));
+        objects.hasNext() ? objects.next().maxTimestamp() : null, losses.isEmpty() ? null : String.join("; ", losses),
+        last != null && RemoteProducers.mayHaveTransactions(manifests.bucket(), last));
   }
 
   private static List<String> describeGaps(List<Gap> gaps, RemoteTopic.Kind kind) {

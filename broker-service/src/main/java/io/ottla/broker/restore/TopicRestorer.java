@@ -115,7 +115,7 @@ public final class TopicRestorer {
       return found;
     }
     SourceTopic.Log log = source.logs().get(partition);
-    return new RestoredLog(log.startOffset(), log.endOffset(), 0, null, null);
+    return new RestoredLog(log.startOffset(), log.endOffset(), 0, null, null, false);
   }
 
   private static <T> List<T> forEach(SourceTopic source, IntFunction<T> task) {

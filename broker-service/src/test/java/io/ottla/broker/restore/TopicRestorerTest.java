@@ -46,7 +46,7 @@ class TopicRestorerTest {
     }
   }, new SecureRandomSource(), (_, _) -> {});
 
-  /** Appends objects of ten offsets each, and stores the manifest. */
+  /** Appends objects of ten offsets each, without their producer state, and stores the manifest. */
   private Manifest upload(String directory, Manifest before, int objects, int epoch, long generation) {
     Manifest manifest = before;
     for (int i = 0; i < objects; i++) {
@@ -100,7 +100,7 @@ class TopicRestorerTest {
   void aPreviewWritesNothing() {
     upload(2);
     bucket.clearRequests();
-    assertThat(restorer.preview(tiered(0, 20))).containsExactly(new RestoredLog(0, 20, 2, 1_000L, null));
+    assertThat(restorer.preview(tiered(0, 20))).containsExactly(new RestoredLog(0, 20, 2, 1_000L, null, true));
     assertThat(bucket.count(MemoryBucket.Operation.PUT)).isZero();
     assertThat(sent).isEmpty();
   }
@@ -110,7 +110,7 @@ class TopicRestorerTest {
   void deletedRecordsStayDeletedAndTheirObjectsMayBeMissing() {
     upload(5);
     lose(0, 3);
-    assertThat(restorer.preview(tiered(15, 50))).containsExactly(new RestoredLog(15, 50, 4, 1_010L, null));
+    assertThat(restorer.preview(tiered(15, 50))).containsExactly(new RestoredLog(15, 50, 4, 1_010L, null, true));
     assertThat(create(tiered(15, 50)).logs().getFirst().startOffset()).isEqualTo(15);
   }
 
@@ -175,7 +175,7 @@ class TopicRestorerTest {
         manifests.write(own, 4, 1, 5, upload(own, upload(3), 2, 4, 5), new SecureRandomSource()::nextLong).toLog(5);
     ManifestChooser chooser = new ManifestChooser(manifests);
     SourceTopic.Log source = new SourceTopic.Log(GENERATION, 0, 30);
-    assertThat(chooser.restoredPart(log, "new", source)).isEqualTo(new RestoredLog(0, 30, 5, 1_000L, null));
+    assertThat(chooser.restoredPart(log, "new", source)).isEqualTo(new RestoredLog(0, 30, 5, 1_000L, null, true));
     assertThat(chooser.restoredPart(log.startingAt(45), "new", source).endOffset()).isEqualTo(45);
   }
 
@@ -226,7 +226,7 @@ class TopicRestorerTest {
     SourceTopic copied = new SourceTopic(Kind.COPY, source.origins(), source.logs());
     assertThat(restorer.describeCopy(copied, 0, false).loss()).contains("below offset 20", "below 10");
     // After the adoption, this cluster has deleted the source's copy itself.
-    assertThat(restorer.describeCopy(copied, 0, true)).isEqualTo(new RestoredLog(0, 20, 0, null, null));
+    assertThat(restorer.describeCopy(copied, 0, true)).isEqualTo(new RestoredLog(0, 20, 0, null, null, false));
   }
 
   @Test

@@ -234,6 +234,7 @@ final class BucketRestore implements QueueTopics {
 
   private void reportMissingRecords(Map<String, BucketTopic> restored) {
     CoveredPositions.reportDeletedJobs(checkpoint, restored, this::warn);
+    SplitTransactions.report(checkpoint, restored.values(), this::warn);
     List<String> empty = new ArrayList<>();
     for (BucketTopic topic : restored.values()) {
       topic.losses().forEach(this::warn);

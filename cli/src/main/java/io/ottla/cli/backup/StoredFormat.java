@@ -87,6 +87,8 @@ final class StoredFormat {
       .optional(listOf(GROUP), CoveredPositions.GROUPS)
       .optional(listOf(OBJECT.with(TEXT, "queue_id").with(OFFSETS, "positions").optional(PROGRESS, "checkpoint")),
           CoveredPositions.QUEUES)
+      .optional(OBJECT.with(BOOLEAN, SplitTransactions.USED).with(listOf(TEXT), SplitTransactions.INCOMPLETE_TOPICS),
+          SplitTransactions.FIELD)
       .optional(PLAIN_SECURITY, "security");
 
   private StoredFormat() {

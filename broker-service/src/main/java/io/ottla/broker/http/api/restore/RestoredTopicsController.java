@@ -58,7 +58,7 @@ public final class RestoredTopicsController {
     return new RestoredTopic(body.topicName(), IntStream.range(0, logs.size()).mapToObj(partition -> {
       RestoredLog log = logs.get(partition);
       return new RestoredPartition(partition, log.startOffset(), log.endOffset(), log.bytes(), log.oldestTimestamp(),
-          log.loss());
+          log.loss(), log.transactional());
     }).toList());
   }
 
@@ -96,12 +96,14 @@ public final class RestoredTopicsController {
 
   @ApiDoc(example = """
       {'topic_name':'orders','partitions':[{'partition_id':0,'start_offset':0,'end_offset':40,'bytes':4096,
-      'oldest_timestamp':1767225600000,'loss':null}]}""")
+      'oldest_timestamp':1767225600000,'loss':null,'transactional':false}]}""")
   record RestoredTopic(String topicName, List<RestoredPartition> partitions) {}
 
   record RestoredPartition(int partitionId, long startOffset, long endOffset, long bytes,
       @Schema(description = "The largest timestamp of the first object.") @Nullable Long oldestTimestamp,
-      @Schema(description = "Set if the bucket lacks records that the source had uploaded.") @Nullable String loss) {}
+      @Schema(description = "Set if the bucket lacks records that the source had uploaded.") @Nullable String loss,
+      @Schema(description = "Whether a tiered partition may have records of a transactional producer that had not "
+          + "expired at the last upload.") boolean transactional) {}
 
   @ApiDoc(example = "{'topic_name':'orders','downloading_partitions':[2]}")
   record TopicDownload(String topicName, List<Integer> downloadingPartitions) {}

@@ -15,7 +15,7 @@ import java.util.zip.CRC32C;
  *
  * @param lastId the highest id that the page covers, or {@link ProducerCursor#END}
  */
-record ProducerPage(SortedMap<Long, long[]> entries, long lastId) {
+public record ProducerPage(SortedMap<Long, long[]> entries, long lastId) {
   private static final int MAX_ENTRIES = 8 * 1024;
   private static final int MAX_ENTRY_BYTES = (2 + PackedEntry.MAX_CLOSED_WORDS) * Long.BYTES;
 
@@ -47,6 +47,11 @@ record ProducerPage(SortedMap<Long, long[]> entries, long lastId) {
       entries.put(id, PackedEntry.withLastTimestamp(entry, nowMs - PackedEntry.lastTimestamp(entry)));
     }
     return new ProducerPage(entries, lastId);
+  }
+
+  /** Returns whether a producer of an encoded page has ended a transaction in the log. */
+  public static boolean hasMarker(ByteBuffer page) {
+    return decode(page, 0).entries().values().stream().anyMatch(entry -> PackedEntry.unpack(entry).marker() != null);
   }
 
   private static int checksum(ByteBuffer bytes) {

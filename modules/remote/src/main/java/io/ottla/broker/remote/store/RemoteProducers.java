@@ -5,6 +5,7 @@ import io.ottla.broker.log.PartitionLog;
 import io.ottla.broker.log.SliceGoneException;
 import io.ottla.broker.log.guard.GuardExport;
 import io.ottla.broker.log.producer.ProducerCursor;
+import io.ottla.broker.log.producer.ProducerPage;
 import io.ottla.broker.remote.bucket.Bucket;
 import io.ottla.broker.remote.bucket.BucketException;
 import io.ottla.broker.remote.bucket.RateLimit;
@@ -131,6 +132,19 @@ public final class RemoteProducers {
         }
       }
     }
+  }
+
+  /**
+   * Returns whether the snapshot at the end of an object has a transactional producer, or is lost. The snapshot was
+   * taken after the markers of all uploaded transactions, so it also has those whose marker was not uploaded.
+   */
+  public static boolean mayHaveTransactions(Bucket bucket, RemoteObject last) {
+    Boolean found = Manifests.unlessLost(() -> {
+      boolean[] marker = {false};
+      ProducerSnapshotFormat.read(bucket, last, page -> marker[0] |= ProducerPage.hasMarker(page), _ -> {});
+      return marker[0];
+    });
+    return found == null || found;
   }
 
   /**

@@ -149,6 +149,21 @@ class RemoteProducersTest {
   }
 
   @Test
+  void aSnapshotShowsATransactionAlthoughItsMarkerIsNotUploaded() {
+    append(batch(2, 0));
+    append(key(1));
+    RemoteObject plain = upload(null, 2);
+    assertThat(RemoteProducers.mayHaveTransactions(bucket, plain)).isFalse();
+
+    append(TransactionalLogs.batch(1, 0, 0, "t=1"));
+    log.appender().appendMarker(new TransactionMarker(1, (short) 0, 0, 1, true), 1, Batches.NOW);
+    assertThat(RemoteProducers.mayHaveTransactions(bucket, upload(plain, 3))).isTrue();
+
+    bucket.remove(plain.producersKey());
+    assertThat(RemoteProducers.mayHaveTransactions(bucket, plain)).isTrue();
+  }
+
+  @Test
   void aTransactionWhoseMarkerIsNotUploadedBlocksNoConsumerAndEarlierMarkersStayObsolete() {
     TransactionMarker first = new TransactionMarker(1, (short) 0, 0, 1, true);
     TransactionMarker second = new TransactionMarker(1, (short) 0, 0, 2, true);
