@@ -173,6 +173,15 @@ class TailCommandTest {
   }
 
   @Test
+  void skippedRecordsAreReportedAndHideNoEarlierMatch() {
+    script.add(open("{'event':'skipped','partition':0,'offset':4,'count':2,'message':'Malformed.'}\n",
+        event(0, 3, "0:4@T")));
+    Outcome outcome = tail("--from-beginning", "--values", "-n", "1");
+    assertThat(outcome.lines()).containsExactly("0/3");
+    assertThat(outcome.err()).contains("partition 0: skipped 2 of the records from offset 4: Malformed.");
+  }
+
+  @Test
   void lastCountsInEachPartitionAndStopsAtTheLogStart() {
     script.addAll(List.of(open(event(0, 40, "")), open(event(0, 40, ""))));
     assertThat(tail("--last", "10", "-n", "1").exitCode()).isZero();

@@ -41,6 +41,9 @@ final class TailEvents {
             + " have been deleted; continuing at " + to);
         nextOffsets.put(partition, to);
       }
+    } else if (event.path("event").asText().equals("skipped")) {
+      notices.accept("partition " + partition + ": skipped " + event.path("count").asInt() + " of the records from "
+          + "offset " + event.path("offset").asLong() + ": " + event.path("message").asText());
     } else if (!event.has("event") && event.path("offset").asLong(-1) >= next) {
       records.accept(event);
       nextOffsets.put(partition, event.path("offset").asLong() + 1);

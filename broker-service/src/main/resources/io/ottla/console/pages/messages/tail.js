@@ -32,6 +32,8 @@ export class Tail {
   #error;
   /** The number of offsets that retention removed before the tail read them. */
   #lost = 0;
+  /** The latest notice about records whose filter could not be evaluated. */
+  #untested = '';
   /** @type {AbortController | undefined} */
   #running;
   #paused = false;
@@ -191,6 +193,9 @@ export class Tail {
       this.#error = undefined;
     } else if (event.type === 'gap') {
       this.#lost += data.to - data.from;
+    } else if (event.type === 'skipped') {
+      const where = `offset ${data.offset} of partition ${data.partition}`;
+      this.#untested = `The tail has skipped records, such as the one at ${where}. ${data.message}`;
     } else if (event.type === 'failure') {
       // An error code starts with the digits of its status.
       throw new ApiError(Number(String(data.error_code).slice(0, 3)), data.message, data);
@@ -219,6 +224,7 @@ export class Tail {
         ${label} <span class="grow">${text}</span> <span class="muted">${totals}</span>
       </div>
       ${this.#lost > 0 ? callout('warn', lost) : nothing}
+      ${this.#untested ? callout('warn', this.#untested) : nothing}
       ${this.#state === 'failed' && this.#error ? failure(this.#error, () => this.#restart()) : nothing}`;
   }
 }

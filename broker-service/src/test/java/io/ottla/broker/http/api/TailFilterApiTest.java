@@ -126,15 +126,36 @@ class TailFilterApiTest {
 
   @ParameterizedTest
   @ValueSource(strings = {TOPIC, GROUP, PARTITION + "&format=binary"})
-  void aTypedTopicIsTestedDecodedAndAnUndecodableRecordIsSent(String url) throws Exception {
+  void aTypedTopicIsTestedDecoded(String url) throws Exception {
     cluster.change(DecodeFixtures.orderSchema("one-value"));
     cluster.change(List.of(DecodeFixtures.typed("one")));
     store(DecodeFixtures.order(1));
     store(DecodeFixtures.order(7));
-    store(DecodeFixtures.framed(DecodeFixtures.ORDER_ID, 0x80));
     store("{\"id\":1}", "{\"id\":9}");
-    assertThat(offsets(OpenTail.ndjson(url + "&follow=false" + filter("value.id > 5")).rest()))
-        .containsExactly("1", "2", "4");
+    store(DecodeFixtures.framed(DecodeFixtures.ORDER_ID, 0x80));
+    assertThat(offsets(OpenTail.ndjson(url + "&follow=false" + filter("value.id > 5")).rest())).satisfiesExactly(
+        line -> assertThat(line).isEqualTo("1"), line -> assertThat(line).isEqualTo("3"),
+        line -> assertThat(line).contains("Cannot evaluate the filter", "offset 4"));
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {PARTITION, TOPIC})
+  void aTailWithEventsReportsTheRecordsThatItCannotTestAndContinues(String url) throws Exception {
+    store("{\"of\":\"b\"}", "{\"of\":\"b\",secret", "{\"of\":\"a\"}", "{\"secret\":", "{\"of\":\"a\"}");
+    String query = url + "&follow=false" + filter("value.of = \"a\"");
+    for (OpenTail tail : List.of(OpenTail.sse(query), OpenTail.ndjson(query + "&control=true"))) {
+      assertThat(String.join("\n", tail.rest())).doesNotContain("secret").containsSubsequence("skipped",
+          "\"partition\":0,\"offset\":1,\"count\":2,\"message\":\"Cannot evaluate", "\"offset\":2,", "\"offset\":4,",
+          "end");
+    }
+  }
+
+  @Test
+  void aGroupNeitherReceivesNorCommitsARecordThatItCannotTest() throws Exception {
+    store("{\"of\":\"a\"}", "{\"secret\":", "{\"of\":\"a\"}");
+    assertThat(String.join("\n", OpenTail.sse(GROUP + "&follow=false" + filter("value.of = \"a\"")).rest()))
+        .doesNotContain("secret").containsSubsequence("\"offset\":0,", "event: failure", "at offset 1");
+    await().untilAsserted(() -> assertThat(ApiServer.get("/consumers/g/offsets").body()).contains("\"offset\":1"));
   }
 
   @ParameterizedTest

@@ -61,7 +61,8 @@ class TailFilterTest {
     List<ReadPosition> next = List.of(parts).stream()
         .map(part -> new ReadPosition(part.partition(), new OffsetSpec.At(part.records().size()))).toList();
     TopicReadResult result = filter.apply("work",
-        new TopicReadResult(new UUID(1, 1), List.of(parts), next, List.of(), null), maxMatches, HeldMemory.unlimited());
+        new TopicReadResult(new UUID(1, 1), List.of(parts), next, List.of(), null), maxMatches, HeldMemory.unlimited(),
+        _ -> {});
     return result.records().stream().map(part -> part.records().stream().map(Record::offset).toList()).toList()
         + " next " + result.next().stream().map(at -> ((OffsetSpec.At) at.from()).offset()).toList();
   }

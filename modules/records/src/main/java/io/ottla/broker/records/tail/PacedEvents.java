@@ -63,6 +63,11 @@ record PacedEvents(TailEvents events, TailSession session) implements TailEvents
   }
 
   @Override
+  public void skipped(Skipped records) {
+    events.skipped(records);
+  }
+
+  @Override
   public void end() {
     events.end();
   }

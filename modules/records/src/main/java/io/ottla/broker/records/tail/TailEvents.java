@@ -15,6 +15,9 @@ public interface TailEvents {
 
   void gap(Gap gap, @Nullable List<ReadPosition> id);
 
+  /** Reports skipped records before the position passes them. The event has no id, so a resumed tail can repeat it. */
+  void skipped(Skipped records);
+
   /** Prepares the record events of one partition as part of the current page, without sending them. */
   Records encode(String topic, PartitionRecords part);
 
@@ -33,6 +36,18 @@ public interface TailEvents {
 
   /** The offsets from {@code from} up to but excluding {@code to}, which were removed before the tail read them. */
   record Gap(String topic, int partition, long from, long to) {}
+
+  /**
+   * The records of one partition in one read whose filter cannot be evaluated.
+   *
+   * @param offset the offset of the first of these records
+   * @param problem the cause for the first record, without any part of that record
+   */
+  record Skipped(int partition, long offset, int count, String problem) {
+    Skipped plusOne() {
+      return new Skipped(partition, offset, count + 1, problem);
+    }
+  }
 
   /** Consecutive records of one partition in the client's format. */
   interface Records {

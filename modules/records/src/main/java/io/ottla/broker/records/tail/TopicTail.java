@@ -11,6 +11,7 @@ import io.ottla.broker.security.AccessCheck;
 import io.ottla.common.error.ErrorCode;
 import io.ottla.common.error.OttlaException;
 import io.ottla.common.metadata.TopicImage;
+import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -148,9 +149,10 @@ public final class TopicTail {
       session.awaitQuota();
     }
     TopicReadResult result;
+    List<TailEvents.Skipped> skipped = new ArrayList<>();
     try {
       result = filter == null ? records.readNow(command(session, positions, cursor.recordsLeft()), session.memory())
-          : scan(positions, filter);
+          : scan(positions, filter, skipped);
       result.unlessCorrupt();
     } catch (OttlaException e) {
       if (e.code() == ErrorCode.UNDECODABLE_RECORD) {
@@ -159,6 +161,7 @@ public final class TopicTail {
       return new Round(false, List.of(), e);
     }
     session.check();
+    skipped.forEach(events::skipped);
     try {
       return new Round(cursor.deliver(result, events), result.unavailable(), null);
     } catch (TailCursor.Deferred e) {
@@ -166,10 +169,10 @@ public final class TopicTail {
     }
   }
 
-  private TopicReadResult scan(List<ReadPosition> positions, TailFilter filter) {
+  private TopicReadResult scan(List<ReadPosition> positions, TailFilter filter, List<TailEvents.Skipped> skipped) {
     int bytes = (int) Math.min(PAGE_BYTES, session.access().burstBytes());
     TopicReadResult read = records.readNow(command(session, positions, Integer.MAX_VALUE, bytes), session.memory());
-    return filter.apply(topic, read, cursor.recordsLeft(), session.memory());
+    return filter.apply(topic, read, cursor.recordsLeft(), session.memory(), skipped::add);
   }
 
   private void awaitRecords(List<Integer> unavailable, long maxWaitMs) {

@@ -61,6 +61,11 @@ class TailCursorTest {
     }
 
     @Override
+    public void skipped(Skipped records) {
+      throw new AssertionError("only a filter skips records");
+    }
+
+    @Override
     public Records encode(String topic, PartitionRecords part) {
       return new Records() {
         @Override

@@ -48,10 +48,6 @@ public final class FilterParameters {
         : RecordFilter.parseStrictly(Objects.requireNonNullElse(filter, "")).andContains(text).andKey(key);
   }
 
-  public static boolean hasKey(HttpServletRequest request) {
-    return QueryParameters.text(request, KEY) != null;
-  }
-
   /** Returns the text that continues the query of the link to the next page. */
   static String linkSuffix(HttpServletRequest request) {
     StringBuilder suffix = new StringBuilder();

@@ -29,10 +29,9 @@ import org.jspecify.annotations.Nullable;
  * @param control whether an NDJSON tail also has ids and events other than records
  * @param filter null to send every record
  * @param tested how the filter decodes records, which does not depend on the format
- * @param strict whether the tail fails at a record whose filter cannot be evaluated, which may have another key
  */
 record TailParameters(TailType type, EmbeddedFormat format, DecodeMode decode, boolean control, TailOptions options,
-    @Nullable RecordFilter filter, DecodeMode tested, boolean strict) {
+    @Nullable RecordFilter filter, DecodeMode tested) {
   /** The OpenAPI description of the parameters and the response of every tail. */
   @Retention(RetentionPolicy.RUNTIME)
   @Parameters({
@@ -53,7 +52,8 @@ record TailParameters(TailType type, EmbeddedFormat format, DecodeMode decode, b
       + "503 is also returned with this status, as one `failure` event.",
       content = {
           @Content(mediaType = TailType.SSE, schema = @Schema(type = "string", description = "Records are events "
-              + "without a name. The other events are `position`, `member`, `gap`, `end` and `failure`.")),
+              + "without a name. The other events are `position`, `member`, `gap`, `skipped`, `end` and "
+              + "`failure`.")),
           @Content(mediaType = TailType.LINES, schema = @Schema(type = "string", description = "One record per line. "
               + "After a failure, the last line is the error."))})
   @interface Described {}
@@ -86,7 +86,12 @@ record TailParameters(TailType type, EmbeddedFormat format, DecodeMode decode, b
             maxRecords == Integer.MAX_VALUE ? TailOptions.UNLIMITED : maxRecords,
             QueryParameters.number(request, "keepalive", 15_000, 1_000, 60_000), QueryParameters.isolation(request),
             QueryParameters.replica(request)),
-        FilterParameters.of(request), DecodeParameter.forFilter(request, format), FilterParameters.hasKey(request));
+        FilterParameters.of(request), DecodeParameter.forFilter(request, format));
+  }
+
+  /** Returns whether the client receives events other than records. */
+  boolean hasEvents() {
+    return type == TailType.EVENT_STREAM || control;
   }
 
   private static EmbeddedFormat format(HttpServletRequest request) {

@@ -167,7 +167,7 @@ public final class TailRequests implements TailOpener {
       TailSession session = tails.session(topics, query.options(), access);
       release = session::release;
       Prepared tail = prepare.apply(session);
-      TailFilter filter = filter(query, context, body, response);
+      TailFilter filter = filter(query, group != null, context, body, response);
       if (!body.prepare(request, response)) {
         return;
       }
@@ -181,15 +181,17 @@ public final class TailRequests implements TailOpener {
     }
   }
 
-  private @Nullable TailFilter filter(TailParameters query, RequestContext context, StreamedResponse body,
+  private @Nullable TailFilter filter(TailParameters query, boolean ofGroup, RequestContext context, StreamedResponse body,
       HttpServletResponse response) {
     RecordFilter filter = query.filter();
     if (filter == null) {
       return null;
     }
     response.setHeader(FilterParameters.APPLIED, "true");
+    // A group would commit a skipped record, and a client without events would not learn of it.
+    boolean strict = ofGroup || !query.hasEvents();
     // The scanned bytes count as part of the response, so that the quota also limits a tail without matches.
-    return new TailFilter(filter, decodings.forReader(context.caller(), query.tested()), query.strict(),
+    return new TailFilter(filter, decodings.forReader(context.caller(), query.tested()), strict,
         body::addExtraBytes);
   }
 

@@ -45,7 +45,7 @@ final class TailWriter extends EventWriter implements TailOutput {
     super(response);
     this.decoding = decoding;
     this.session = session;
-    this.hasEvents = sse || query.control();
+    this.hasEvents = query.hasEvents();
     this.format = format;
     this.ids = ids;
     this.errors = errors;
@@ -78,6 +78,12 @@ final class TailWriter extends EventWriter implements TailOutput {
     }
     event("gap", id, "{" + (ids == null ? "\"topic\":" + quoted(gap.topic()) + "," : "") + "\"partition\":"
         + gap.partition() + ",\"from\":" + gap.from() + ",\"to\":" + gap.to() + "}");
+  }
+
+  @Override
+  public void skipped(Skipped records) {
+    event("skipped", null, "{\"partition\":" + records.partition() + ",\"offset\":" + records.offset() + ",\"count\":"
+        + records.count() + ",\"message\":" + quoted(records.problem()) + "}");
   }
 
   private static Map<String, Object> where(String topic, int partition) {
