@@ -136,7 +136,7 @@ class TailAccessApiTest {
     assertThat(open("alice", TOPIC + "?follow=false", TailType.LINES).rest()).isEmpty();
     server.cluster.log.add(new Record(0, 1, null, new byte[20_000], List.of()));
     setQuota("alice", 1e3);
-    try (OpenTail tail = open("alice", path + "&filter=x&keepalive=1000", TailType.LINES)) {
+    try (OpenTail tail = open("alice", path + "&filter=%22x%22&keepalive=1000", TailType.LINES)) {
       assertThat(tail.line()).isEmpty();
       await().atMost(Duration.ofSeconds(5))
           .until(() -> server.get("alice", "/topics/a-1/partitions/0/records?offset=1").statusCode() == 429);

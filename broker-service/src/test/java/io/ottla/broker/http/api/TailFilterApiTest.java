@@ -97,20 +97,30 @@ class TailFilterApiTest {
   @Test
   void aGroupCommitsTheRecordsThatItHasScannedButNoLaterMatch() throws Exception {
     store("a", "b", "a", "b", "a");
-    assertThat(offsets(OpenTail.ndjson(GROUP + "&max_records=1" + filter("b")).rest())).containsExactly("1");
+    assertThat(offsets(OpenTail.ndjson(GROUP + "&max_records=1" + filter("\"b\"")).rest())).containsExactly("1");
     assertThat(ApiServer.get("/consumers/g/offsets").body()).contains("\"offset\":2");
-    assertThat(offsets(OpenTail.ndjson(GROUP + "&follow=false" + filter("b")).rest())).containsExactly("3");
+    assertThat(offsets(OpenTail.ndjson(GROUP + "&follow=false" + filter("\"b\"")).rest())).containsExactly("3");
     assertThat(ApiServer.get("/consumers/g/offsets").body()).contains("\"offset\":5");
     store("a");
-    assertThat(OpenTail.ndjson(GROUP + "&follow=false" + filter("b")).rest()).isEmpty();
+    assertThat(OpenTail.ndjson(GROUP + "&follow=false" + filter("\"b\"")).rest()).isEmpty();
     assertThat(ApiServer.get("/consumers/g/offsets").body()).contains("\"offset\":6");
   }
 
   @Test
+  void aGroupRejectsAnUnquotedWord() throws Exception {
+    store("{\"urgent\":true}");
+    OpenTail rejected = OpenTail.ndjson(GROUP + "&follow=false" + filter("value.urgent"));
+    assertThat(rejected.status()).isEqualTo(400);
+    assertThat(rejected.rest()).singleElement().asString().contains("the word has no operator");
+    assertThat(offsets(OpenTail.ndjson(GROUP + "&follow=false" + filter("value.urgent = true")).rest()))
+        .containsExactly("0");
+  }
+
+  @Test
   void allMembersOfAGroupNeedTheSameFilter() throws Exception {
-    try (OpenTail first = OpenTail.sse(GROUP + filter("a")); OpenTail same = OpenTail.sse(GROUP + filter("a"))) {
+    try (OpenTail first = OpenTail.sse(GROUP + filter("\"a\"")); OpenTail same = OpenTail.sse(GROUP + filter("\"a\""))) {
       assertThat(List.of(first.status(), same.status())).containsOnly(200);
-      for (String other : List.of(filter("b"), "")) {
+      for (String other : List.of(filter("\"b\""), "")) {
         OpenTail rejected = OpenTail.sse(GROUP + other);
         assertThat(rejected.status()).isEqualTo(409);
         assertThat(rejected.rest()).singleElement().asString().contains("members with a different filter");
@@ -119,7 +129,7 @@ class TailFilterApiTest {
     String unfiltered = "/consumers/h/records?topics=one&commit=auto";
     try (OpenTail first = OpenTail.sse(unfiltered)) {
       assertThat(first.status()).isEqualTo(200);
-      assertThat(OpenTail.sse(unfiltered + filter("a")).rest()).singleElement().asString()
+      assertThat(OpenTail.sse(unfiltered + filter("\"a\"")).rest()).singleElement().asString()
           .contains("members without a filter");
     }
   }

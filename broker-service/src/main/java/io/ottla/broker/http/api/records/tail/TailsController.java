@@ -138,6 +138,9 @@ public final class TailsController {
       throw ErrorCode.INVALID_GROUP_ID.exception("Group names must not contain control characters.");
     }
     TailParameters query = TailParameters.of(type, request);
+    if (query.filter() != null) {
+      query.filter().requireQuotedText(); // the group commits the records that a mistaken filter skips
+    }
     String offset = offsetReset(request);
     List<String> topics = topics(request);
     boolean autoCommit = autoCommit(request);
