@@ -1,6 +1,7 @@
 package io.ottla.cli;
 
 import static com.github.tomakehurst.wiremock.client.WireMock.delete;
+import static com.github.tomakehurst.wiremock.client.WireMock.equalToJson;
 import static com.github.tomakehurst.wiremock.client.WireMock.get;
 import static com.github.tomakehurst.wiremock.client.WireMock.jsonResponse;
 import static com.github.tomakehurst.wiremock.client.WireMock.matchingJsonPath;
@@ -8,6 +9,8 @@ import static com.github.tomakehurst.wiremock.client.WireMock.noContent;
 import static com.github.tomakehurst.wiremock.client.WireMock.okJson;
 import static com.github.tomakehurst.wiremock.client.WireMock.post;
 import static com.github.tomakehurst.wiremock.client.WireMock.put;
+import static com.github.tomakehurst.wiremock.client.WireMock.putRequestedFor;
+import static com.github.tomakehurst.wiremock.client.WireMock.urlEqualTo;
 import static com.github.tomakehurst.wiremock.client.WireMock.urlPathEqualTo;
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -122,6 +125,21 @@ class QueueCommandsTest {
     SERVER.stubFor(put("/queues/q").willReturn(okJson(QUEUE)));
     assertThat(run("queues alter q " + option).exitCode()).isEqualTo(ExitCode.OK);
     assertThat(changes()).containsExactly("{\"topic\":\"t\"," + fields + "}");
+  }
+
+  @ParameterizedTest
+  @CsvSource(delimiter = '|', textBlock = """
+      "d"  | "max_deliveries":5,"retry_delay_ms":0                    | ''
+      "d"  | "max_deliveries":3,"retry_delay_ms":0                    | "max_deliveries":3,
+      "d"  | "max_deliveries":5,"retry_delay_ms":0,"retry_ms":[0,900] | "retry_delay_ms":0,"retry_ms":[0,900],
+      null | "max_deliveries":5,"retry_delay_ms":0                    | "max_deliveries":5,"retry_delay_ms":0,
+      """)
+  void removingTheDeadLetterTopicAlsoRemovesItsDefaultRetries(String topic, String stored, String sent) {
+    SERVER.answer("/queues/q", "{\"topic\":\"t\"," + stored + ",\"dead_letter_topic\":" + topic + "}");
+    SERVER.stubFor(put("/queues/q").willReturn(okJson(QUEUE)));
+    assertThat(run("queues alter q --no-dead-letter-topic").exitCode()).isEqualTo(ExitCode.OK);
+    SERVER.verify(putRequestedFor(urlEqualTo("/queues/q"))
+        .withRequestBody(equalToJson("{\"topic\":\"t\"," + sent + "\"dead_letter_topic\":null}")));
   }
 
   @Test

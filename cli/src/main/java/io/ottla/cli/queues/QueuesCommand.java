@@ -121,8 +121,11 @@ public final class QueuesCommand extends CommandGroup {
 
   @Command(name = "alter", description = "Change the specified settings of a queue, and keep the others.",
       footer = {"", "Examples:", "  ottla queues alter jobs --max-deliveries 10",
-          "  ottla queues alter jobs --lease 5m --no-dead-letter-topic"})
+          "  ottla queues alter jobs --lease 5m --no-dead-letter-topic", "",
+          "With --no-dead-letter-topic, default deliveries and delays become those of a queue without one."})
   static final class Alter extends SharedCommands.Alter {
+    /** The broker's default, unless the retry schedule needs more. */
+    private static final int DELIVERIES_WITH_DEAD_LETTERS = 5;
     @Mixin
     QueueTopicOption topic = selection;
     @Mixin
@@ -139,10 +142,21 @@ public final class QueuesCommand extends CommandGroup {
 
     @Override
     void reconcile(ObjectNode current, ObjectNode changes) {
+      if (changes.path("dead_letter_topic").isNull() && current.hasNonNull("dead_letter_topic"))
+        removeDeadLetterDefaults(current);
       // The two fields must agree.
       if (changes.has("retry_delay_ms") && current.has("retry_ms"))
         current.putArray("retry_ms").add(changes.get("retry_delay_ms"));
       if (changes.has("retry_ms"))
+        current.remove("retry_delay_ms");
+    }
+
+    /** Without a redrive, the few immediate retries of a queue with dead letters would lose jobs in a short outage. */
+    private static void removeDeadLetterDefaults(ObjectNode current) {
+      int waits = current.path("retry_ms").size();
+      if (current.path("max_deliveries").asInt() == Math.max(DELIVERIES_WITH_DEAD_LETTERS, waits + 1))
+        current.remove("max_deliveries");
+      if (waits == 0 && current.path("retry_delay_ms").asLong() == 0)
         current.remove("retry_delay_ms");
     }
   }
