@@ -171,6 +171,8 @@ class FilteredReadApiTest extends ConsumerCalls {
       GET  | /topics/two/partitions/0/records/0?key=a       | ``
       GET  | /topics/two/partitions/0/records?partition=1   | ``
       GET  | /topics/two/records?q=a                        | ``
+      GET  | /topics/two/records?keys=a                     | ``
+      GET  | /topics/two/records?partitions=0,1             | ``
       GET  | /topics/two/records?Key=a                      | ``
       GET  | /topics/two/records?key=a&key=b                | ``
       GET  | /ottla/v1/topics/two/search?filter=a           | ``

@@ -26,7 +26,8 @@ final class Strictness {
   private static final Set<String> RETURNING_RECORDS = Set.of("""
       readRecords readTopicRecords readRecord tailPartition tailTopic tailGroup searchRecords
       subscribe assignPartitions poll receive listQueueRecords listSubscriptionRecords""".split("\\s+"));
-  private static final Set<String> SELECTORS = Set.of("filter", "q", "text", "key", "partition");
+  private static final Set<String> SELECTORS =
+      Set.of("filter", "filters", "q", "text", "key", "keys", "partition", "partitions");
 
   private Strictness() {
   }
