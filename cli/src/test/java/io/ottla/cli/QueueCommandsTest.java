@@ -143,6 +143,14 @@ class QueueCommandsTest {
   }
 
   @Test
+  void addingADeadLetterTopicEndsTheRetriesForDays() {
+    SERVER.answer("/queues/q", "{\"topic\":\"t\",\"max_deliveries\":1000,\"dead_letter_topic\":null}");
+    SERVER.stubFor(put("/queues/q").willReturn(okJson(QUEUE)));
+    assertThat(run("queues alter q --dead-letter-topic d").exitCode()).isEqualTo(ExitCode.OK);
+    assertThat(changes()).containsExactly("{\"topic\":\"t\",\"dead_letter_topic\":\"d\"}");
+  }
+
+  @Test
   void alterAndAdoptKeepTheOrderingTheFilterAndTheRateLimit() {
     String kept = "\"ordering\":\"key\",\"filter\":\"a\",\"rate_limit_per_second\":5";
     SERVER.answer("/subscriptions/s", "{\"topic\":\"t\"," + kept + ",\"header_names\":[\"A\"]}");

@@ -122,10 +122,12 @@ public final class QueuesCommand extends CommandGroup {
   @Command(name = "alter", description = "Change the specified settings of a queue, and keep the others.",
       footer = {"", "Examples:", "  ottla queues alter jobs --max-deliveries 10",
           "  ottla queues alter jobs --lease 5m --no-dead-letter-topic", "",
-          "With --no-dead-letter-topic, default deliveries and delays become those of a queue without one."})
+          "Adding or removing a dead-letter topic replaces a default --max-deliveries with the new default.",
+          "Removing the topic also replaces a delay of 0s with the default delays."})
   static final class Alter extends SharedCommands.Alter {
     /** The broker's default, unless the retry schedule needs more. */
     private static final int DELIVERIES_WITH_DEAD_LETTERS = 5;
+    private static final int DELIVERIES_WITHOUT_DEAD_LETTERS = 1_000;
     @Mixin
     QueueTopicOption topic = selection;
     @Mixin
@@ -144,6 +146,9 @@ public final class QueuesCommand extends CommandGroup {
     void reconcile(ObjectNode current, ObjectNode changes) {
       if (changes.path("dead_letter_topic").isNull() && current.hasNonNull("dead_letter_topic"))
         removeDeadLetterDefaults(current);
+      if (changes.hasNonNull("dead_letter_topic") && !current.hasNonNull("dead_letter_topic")
+          && current.path("max_deliveries").asInt() == DELIVERIES_WITHOUT_DEAD_LETTERS)
+        current.remove("max_deliveries"); // a failing record would reach the topic only after days
       // The two fields must agree.
       if (changes.has("retry_delay_ms") && current.has("retry_ms"))
         current.putArray("retry_ms").add(changes.get("retry_delay_ms"));

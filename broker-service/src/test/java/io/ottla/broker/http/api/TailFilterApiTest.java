@@ -118,7 +118,8 @@ class TailFilterApiTest {
 
   @Test
   void allMembersOfAGroupNeedTheSameFilter() throws Exception {
-    try (OpenTail first = OpenTail.sse(GROUP + filter("\"a\"")); OpenTail same = OpenTail.sse(GROUP + filter("\"a\""))) {
+    try (OpenTail first = OpenTail.sse(GROUP + filter("\"a\""));
+        OpenTail same = OpenTail.sse(GROUP + filter("\"a\""))) {
       assertThat(List.of(first.status(), same.status())).containsOnly(200);
       for (String other : List.of(filter("\"b\""), "")) {
         OpenTail rejected = OpenTail.sse(GROUP + other);

@@ -181,7 +181,8 @@ public final class TailRequests implements TailOpener {
     }
   }
 
-  private @Nullable TailFilter filter(TailParameters query, boolean ofGroup, RequestContext context, StreamedResponse body,
+  private @Nullable TailFilter filter(TailParameters query, boolean ofGroup, RequestContext context,
+      StreamedResponse body,
       HttpServletResponse response) {
     RecordFilter filter = query.filter();
     if (filter == null) {
