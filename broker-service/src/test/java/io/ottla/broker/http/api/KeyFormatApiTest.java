@@ -86,7 +86,8 @@ class KeyFormatApiTest {
       'key':'a','key_encoding':'text','value':'1','value_encoding':'text'                   | a              | 1
       'key_encoding':'base64','key':'YT8\\/','value_encoding':'text','value':'\\u0061'      | a??            | a
       'key':null,'key_encoding':'base64','value':null,'value_encoding':'base64'             |                |
-      'topic':'old','key':{'b': 1.10,'a':2},'value':{'a': [1, 2]},'offset':3,'timestamp':5  | {'b':1.10,'a':2} | {'a': [1, 2]}
+      'topic':'old','key':{'b': 1.10,'a':2},'value':{'a': [1, 2]},'offset':3,'timestamp':5  | {'b': 1.10,'a':2} | {'a': [1, 2]}
+      'key': {'b': 1.10, 'a': 2}, 'value': {'a': [1, 2]}, 'offset': 3                       | {'b':1.10,'a':2} | {'a':[1,2]}
       'key':'\\u0061','value':1,'offset':3,'receipt':'r','delivery_count':1,'timestamp':-1  | 'a'            | 1
       'value':{'a': 1}                                                                      |                | {'a':1}
       """)

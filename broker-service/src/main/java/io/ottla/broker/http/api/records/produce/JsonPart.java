@@ -76,6 +76,9 @@ final class JsonPart {
       to = CompactJson.endOfString(body, from) + 1;
     }
     canonical = token == JsonToken.VALUE_STRING && JsonKey.isAsWritten(body, from, to) ? null : JsonKey.read(json);
+    if (token.isStructStart()) {
+      to = ProduceParser.start(json) + 1;
+    }
   }
 
   /** Reads {@code key_encoding} or {@code value_encoding}, and returns it. */
@@ -135,23 +138,27 @@ final class JsonPart {
       bytes.set(body, from + 1, unescape());
       inputs.setStringKey(index);
     } else if (part == RecordPart.VALUE) {
-      bytes.set(body, from, wasRead && isStructureOnOneLine() ? to : CompactJson.compactInPlace(body, from));
+      bytes.set(body, from, wasRead ? endOfStoredForm() : CompactJson.compactInPlace(body, from));
     } else if (canonical == null) {
       bytes.set(body, from, to);
     } else if (wasRead && !isString()) {
-      bytes.set(body, from, CompactJson.compactInPlace(body, from));
+      bytes.set(body, from, endOfStoredForm());
     } else {
       memory.add(canonical.length); // may be longer than the key's text in the body
       bytes.set(canonical);
     }
   }
 
-  private boolean isStructureOnOneLine() {
-    boolean oneLine = body[from] == '{' || body[from] == '[';
-    for (int i = from; oneLine && i < to; i++) {
-      oneLine = body[i] != '\n' && body[i] != '\r';
+  /**
+   * Returns the end of JSON that a read has returned. A read writes no white space after the field's colon, and no line
+   * breaks. If the client's serializer has added either, the white space was not stored, and is removed.
+   */
+  private int endOfStoredForm() {
+    boolean verbatim = body[from - 1] == ':' && (body[from] == '{' || body[from] == '[');
+    for (int i = from; verbatim && i < to; i++) {
+      verbatim = body[i] != '\n' && body[i] != '\r';
     }
-    return oneLine;
+    return verbatim ? to : CompactJson.compactInPlace(body, from);
   }
 
   /** Replaces the content of the string with its UTF-8 bytes, and returns their end. */
