@@ -114,6 +114,26 @@ class QueueLossApiTest {
   }
 
   @Test
+  void aNewDeadLetterTopicMustNotTakeTheQuotesOfJsonKeysForText() throws Exception {
+    String body = "{'topic':'work','dead_letter_topic':'dead'}";
+    json(send("PUT", QUEUE, body));
+    setKeyFormat("dead", "text");
+    json(send("PUT", QUEUE, body));
+    HttpResponse<String> rejected = send("PUT", "/queues/new", body);
+    assertThat(rejected.statusCode()).isEqualTo(422);
+    assertThat(rejected.body()).contains("created with key.format=json");
+
+    setKeyFormat("work", "text");
+    json(send("PUT", "/queues/new", body));
+    setKeyFormat("dead", "json");
+    json(send("PUT", "/queues/other", body));
+  }
+
+  private void setKeyFormat(String topic, String format) {
+    cluster.change(List.of(new MetadataRecord.ConfigRecord(ConfigResource.topic(topic), "key.format", format)));
+  }
+
+  @Test
   void onlyARestoredQueueMayRetryARecordUntilRetentionPreventsItsDeadLetter() throws Exception {
     configure("work", "retention.ms", 6_000);
     configure("work", GRACE, 4_000);

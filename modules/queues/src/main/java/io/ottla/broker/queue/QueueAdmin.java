@@ -184,7 +184,7 @@ public final class QueueAdmin {
       if (current == null && shareGroup) {
         next = next.forShareGroup().holdingRetention(holds);
       }
-      LossChecks.require(cluster.image(), current, next);
+      LossChecks.require(cluster.image(), topic, current, next);
       return new AuthorizedQueues.Found(next.ownedBy(shared.owners().ownerFor(cluster.caller(), cluster.image())),
           topicName);
     });
