@@ -25,6 +25,7 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Arrays;
+import java.util.Collections;
 import java.util.List;
 import java.util.zip.GZIPOutputStream;
 import org.junit.jupiter.api.BeforeEach;
@@ -96,6 +97,23 @@ class RestoreTopicsTest {
       assertThat(SERVER.findAll(postRequestedFor(urlPathEqualTo(C + "/topics"))).getLast().getBodyAsString()
           .contains("{\"name\":\"key.format\",\"value\":\"json\"}")).as("level %d", level).isEqualTo(level == 6);
     }
+  }
+
+  @Test
+  void aRecordWithMoreHeadersThanAClientMaySendIsRestored() throws IOException {
+    String headers = String.join(",", Collections.nCopies(10_001, "{\"key\":\"h\",\"value\":\"/w==\"}"));
+    try (OutputStream records = new GZIPOutputStream(Files.newOutputStream(backup.resolve("topics/t.ndjson.gz")))) {
+      records.write("""
+          {"topic":"t","partition":0,"offset":8,"timestamp":1,"key":null,"value":1,"headers":[%s]}
+          """.formatted(headers).getBytes(StandardCharsets.UTF_8));
+    }
+    SERVER.answer("/topics/t/partitions/0/offsets", "{\"beginning_offset\":0,\"end_offset\":1}");
+    Outcome outcome = restore();
+    assertThat(outcome.exitCode()).as(outcome.err()).isEqualTo(ExitCode.OK);
+    assertThat(SERVER.findAll(postRequestedFor(urlPathEqualTo("/topics/t")))).singleElement().satisfies(request -> {
+      assertThat(request.getHeader("Prefer")).isEqualTo("handling=lenient");
+      assertThat(request.getBodyAsString().split("/w==", -1).length - 1).isEqualTo(10_001);
+    });
   }
 
   @Test
