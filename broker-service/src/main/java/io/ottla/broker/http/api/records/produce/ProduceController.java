@@ -55,7 +55,9 @@ public final class ProduceController {
       The records of a partition are written in the order of the request. The Content-Type selects the encoding of \
       keys and values: any JSON (`application/json`), base64 (binary) or plain strings (text). A JSON value is stored \
       as compact text, with its numbers unchanged. The formats avro, protobuf and jsonschema, and JSON on a typed \
-      topic, are encoded with a schema from the registry.""")
+      topic, are encoded with a schema from the registry. With `application/json`, a record that is older than \
+      `retention.ms` fails the request. With the other media types, the header `Prefer: handling=strict` selects that \
+      check, and `Prefer: handling=lenient` lifts the limit on a record's headers for a restore.""")
   @ProduceOperation
   @SchemaParameters
   @PostMapping("/topics/{topic}")
