@@ -3,6 +3,7 @@ package io.ottla.cluster.kafka;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static java.util.Objects.requireNonNull;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
@@ -20,7 +21,6 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Base64;
-import java.util.HashMap;
 import java.util.HexFormat;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
@@ -131,7 +131,7 @@ class KeyFormatIT {
   }
 
   @Test
-  void everyRouteStoresTheSameBytesInTheSamePartitionAndItsTombstonesEraseThem() throws Exception {
+  void everyRouteStoresTheSameBytesInTheSamePartition() throws Exception {
     String topic = create();
     Map<String, Route> routes = allRoutes();
     for (Route route : routes.values()) {
@@ -141,14 +141,23 @@ class KeyFormatIT {
         one -> new String(one.key(), UTF_8), Collectors.mapping(ConsumerRecord::partition, Collectors.toList())));
     assertThat(partitions).as("seed %d", SEED).containsOnlyKeys(keys)
         .allSatisfy((_, used) -> assertThat(used).hasSize(routes.size()).containsOnly(used.getFirst()));
+  }
 
-    for (var route : routesWithTombstones().entrySet()) {
-      requireNonNull(routes.get("key_field")).produce(topic, keys, "1");
-      route.getValue().produce(topic, keys, null);
-      Map<String, byte[]> compacted = new HashMap<>();
-      stored(topic).forEach(one -> compacted.compute(one.partition() + hex(one.key()), (_, _) -> one.value()));
-      assertThat(compacted).as("seed %d, %s", SEED, route.getKey()).isEmpty();
+  @Test
+  void compactionErasesAKeyAfterATombstoneFromAnyRoute() throws Exception {
+    String topic = create(Map.of("cleanup.policy", "compact", "max.compaction.lag.ms", "1000"));
+    for (Route route : allRoutes().values()) {
+      route.produce(topic, keys, "1");
     }
+    List<Route> erasers = List.copyOf(routesWithTombstones().values());
+    for (int i = 0; i < erasers.size(); i++) { // each route erases its own share of the keys, and the first key stays
+      erasers.get(i).produce(topic,
+          IntStream.iterate(i + 1, at -> at < keys.size(), at -> at + erasers.size()).mapToObj(keys::get).toList(),
+          null);
+    }
+    await().atMost(Duration.ofMinutes(1)).pollInterval(Duration.ofSeconds(1))
+        .untilAsserted(() -> assertThat(stored(topic)).filteredOn(one -> one.value() != null)
+            .extracting(one -> new String(one.key(), UTF_8)).as("seed %d", SEED).containsExactly(keys.getFirst()));
   }
 
   @Test
@@ -182,6 +191,9 @@ class KeyFormatIT {
         .containsExactlyInAnyOrderElementsOf(keys));
     for (String key : keys) {
       assertThat(keysIn(get(search + "?q=" + URLEncoder.encode("key = " + quoted(key), UTF_8)))).contains(key);
+      // A filter also matches the key as a JSON string, which is how the clients of the REST proxies store it.
+      assertThat(keysIn(get(records + "&format=auto&key=" + URLEncoder.encode(key, UTF_8)))).contains(key)
+          .allMatch(found -> found.equals(key) || found.strip().startsWith("\""));
     }
     send("DELETE", consumer, "", JSON);
     send("DELETE", "/queues/q" + topic, "", JSON);
@@ -228,8 +240,14 @@ class KeyFormatIT {
   }
 
   private String create() throws Exception {
+    return create(Map.of());
+  }
+
+  private String create(Map<String, String> settings) throws Exception {
     String topic = KafkaTarget.uniqueName("keys");
-    send("PUT", "/topics/" + topic, "{\"partitions_count\":" + PARTITIONS + "}", JSON);
+    var configs = settings.entrySet().stream().map(one -> Map.of("name", one.getKey(), "value", one.getValue()));
+    send("PUT", "/topics/" + topic,
+        MAPPER.writeValueAsString(Map.of("partitions_count", PARTITIONS, "configs", configs.toList())), JSON);
     return topic;
   }
 
