@@ -99,6 +99,9 @@ class StrictOptionsApiTest {
       DELETE /topics/orders;dry_run=true                 | must be encoded as %3B
       DELETE /topics/orders X-Idempotency-Key:a          | Remove the header.
       DELETE /topics/orders If-Unmodified-Since:a        | Remove the header.
+      DELETE /topics/orders Topic-Id:a                   | Use the query parameter 'topic_id'.
+      DELETE /topics/orders X-Dry-Run:true               | Remove the header.
+      POST /admin/topics Validate-Only:true              | Use the field 'validate_only' in the body.
       PUT /topics/new If-None-Match:*                    | Remove the header.
       POST /admin/topics?dry_run=true                    | Use the field 'validate_only' in the body.
       POST /v3/clusters/-/topics/orders/configs:alter?validate_only=true | Use the field 'validate_only' in the body.

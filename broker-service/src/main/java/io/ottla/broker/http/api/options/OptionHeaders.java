@@ -17,9 +17,11 @@ final class OptionHeaders {
   private static final List<String> LAST_EVENT_ID = List.of("Last-Event-ID");
   /** The starts of the options' names, short enough to match most of their misspellings. */
   private static final String[] STARTS =
-      {"re", "idem", "prod", "expecte", "if-m", "if-n", "if-u", "last", "del", "ce-"};
+      {"re", "idem", "prod", "expecte", "if-m", "if-n", "if-u", "last", "del", "ce-", "topic-", "dry-", "validate-"};
   private static final List<String> CONDITIONS =
       List.of("If-Match", "If-None-Match", "If-Unmodified-Since", "Expected-Offset");
+  /** Safeguards that no route takes from a header. A client may copy {@code Topic-Id} from a response. */
+  private static final List<String> MISPLACED = List.of("Topic-Id", "Dry-Run", "Validate-Only");
 
   private OptionHeaders() {
   }
@@ -59,12 +61,14 @@ final class OptionHeaders {
     if (name.equalsIgnoreCase("If-None-Match") || name.equalsIgnoreCase("If-Unmodified-Since")) {
       return !List.of("GET", "HEAD").contains(request.getMethod()); // caches add them to reads
     }
-    return isOfRecords(name) || isOfProducers(name) || UnknownNames.misspellingOf(name, LAST_EVENT_ID).isPresent();
+    return isMisplaced(name) || isOfRecords(name) || isOfProducers(name)
+        || UnknownNames.misspellingOf(name, LAST_EVENT_ID).isPresent();
   }
 
   /** Returns whether a client sends the header to make a change conditional, or to make its retry safe. */
   static boolean isSafeguard(String name) {
-    return startsWith(bare(name), 0, "idempoten") || UnknownNames.misspellingOf(name, CONDITIONS).isPresent();
+    return startsWith(bare(name), 0, "idempoten") || isMisplaced(name)
+        || UnknownNames.misspellingOf(name, CONDITIONS).isPresent();
   }
 
   /** Returns the advice for an ignored header that resembles no option of the route. */
@@ -77,8 +81,8 @@ final class OptionHeaders {
           : "Only POST /topics/{topic}/records and /topics/{topic}/partitions/{partition}/records take the fields of "
               + "records from headers.";
     }
-    if (name.equalsIgnoreCase("If-Unmodified-Since")) {
-      return "No request supports this condition. Remove the header.";
+    if (name.equalsIgnoreCase("If-Unmodified-Since") || isMisplaced(name)) {
+      return "No request supports it. Remove the header.";
     }
     return isOfProducers(name) ? "Only a produce request has safe retries and conditions. Remove the header."
         : "Only the tail of a topic or a partition, and the stream of cluster events, can be resumed.";
@@ -92,6 +96,10 @@ final class OptionHeaders {
   private static boolean isStored(String name, RouteOptions route, HttpServletRequest request) {
     return route.query().containsKey(QueryParameters.STORE_HEADERS)
         && QueryParameters.storedHeaders(request).stream().anyMatch(name::equalsIgnoreCase);
+  }
+
+  private static boolean isMisplaced(String name) {
+    return MISPLACED.stream().anyMatch(bare(name)::equalsIgnoreCase);
   }
 
   private static boolean isOfRecords(String name) {
