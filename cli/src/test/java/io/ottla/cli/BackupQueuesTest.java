@@ -196,6 +196,12 @@ class BackupQueuesTest {
     }
 
     @Test
+    void omittedRedrivenCopiesMakeTheBackupPartial() {
+      checkpointPage("", "{'next_offsets':[30],'omitted_copies':2}");
+      assertThat(backup(ExitCode.PARTLY_DONE).err()).contains("does not include 2 redriven copies of queue q");
+    }
+
+    @Test
     void aCheckpointThatLacksAPageIsNotStored() throws IOException {
       checkpointPage("", "{'next_offsets':[30],'unsettled':[],'next_page':'0.0.9'}");
       SERVER.stubFor(get("/queues/q/checkpoint?page=0.0.9").willReturn(error(409, 40903)));
@@ -327,6 +333,13 @@ class BackupQueuesTest {
     private void verifySeek(String path, String positions) {
       SERVER.verify(postRequestedFor(urlPathEqualTo(path + "/seek"))
           .withRequestBody(equalToJson("{\"positions\":" + positions + "}")));
+    }
+
+    @Test
+    void aRecordOfAnotherClientMakesTheRestorePartial() {
+      SERVER.answer("/topics/t/partitions/0/offsets", "{\"end_offset\":4}");
+      assertThat(restore(ExitCode.PARTLY_DONE).err()).contains("another client is producing to it");
+      assertThat(changes()).contains("PUT /queues/q");
     }
 
     @Test

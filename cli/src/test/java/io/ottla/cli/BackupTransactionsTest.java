@@ -28,6 +28,8 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /** Backs up the only partition of topic {@code t} while transactions write to it. */
 class BackupTransactionsTest {
@@ -55,13 +57,13 @@ class BackupTransactionsTest {
         .formatted(topicId, highWatermark, open);
   }
 
-  /** The first request for the offsets gets the first end, and all later requests get the second. */
-  private static void ends(long first, long later) {
-    for (String state : List.of(Scenario.STARTED, "later")) {
-      SERVER.stubFor(get(urlPathEqualTo("/topics/t/partitions/0/offsets")).inScenario("ends").whenScenarioStateIs(state)
-          .willSetStateTo("later")
-          .willReturn(
-              okJson("{\"beginning_offset\":0,\"end_offset\":" + (state.equals("later") ? later : first) + "}")));
+  /** Successive requests for the offsets get these ends, and all later requests get the last one. */
+  private static void ends(long... ends) {
+    for (int i = 0; i < ends.length; i++) {
+      SERVER.stubFor(get(urlPathEqualTo("/topics/t/partitions/0/offsets")).inScenario("ends")
+          .whenScenarioStateIs(i == 0 ? Scenario.STARTED : "end " + i)
+          .willSetStateTo("end " + Math.min(i + 1, ends.length - 1))
+          .willReturn(okJson("{\"beginning_offset\":0,\"end_offset\":" + ends[i] + "}")));
     }
   }
 
@@ -77,10 +79,15 @@ class BackupTransactionsTest {
   private static void batches(long from, long... producers) {
     ByteBuffer batches = ByteBuffer.allocate(61 * producers.length);
     for (int i = 0; i < producers.length; i++) {
-      batches.putLong(61 * i, from + i).putInt(61 * i + 8, 49).putLong(61 * i + 43, producers[i]);
+      batches.putLong(61 * i, from + i).putInt(61 * i + 8, 49).putLong(61 * i + 43, producers[i])
+          .putInt(61 * i + 57, 1);
     }
+    batches(batches.array(), from + producers.length);
+  }
+
+  private static void batches(byte[] batches, long next) {
     SERVER.stubFor(get(urlPathEqualTo(RECORDS)).withQueryParam("isolation", equalTo("read_uncommitted")).willReturn(
-        aResponse().withBody(batches.array()).withHeader("Next-Offset", Long.toString(from + producers.length))));
+        aResponse().withBody(batches).withHeader("Next-Offset", Long.toString(next))));
   }
 
   private Outcome backup(int exitCode) {
@@ -112,9 +119,11 @@ class BackupTransactionsTest {
   private static void compactedTopic(String idAtThePoint) {
     SERVER.answer(C + "/topics/t/configs", "{\"data\":[{\"name\":\"cleanup.policy\",\"value\":\"compact\"}]}");
     SERVER.stubFor(post("/backup-points").willReturn(okJson(point(idAtThePoint, 3, ""))));
-    ends(2, 4);
-    page(0, 2, 0, 1);
+    ends(1, 2, 4);
+    page(0, 1, 0);
+    page(1, 2, 1);
     page(2, 4, 2, 3);
+    batches(2, -1, -1);
   }
 
   @Test
@@ -123,7 +132,31 @@ class BackupTransactionsTest {
     backup(ExitCode.OK);
     assertThat(copied()).containsExactly(0, 1, 2);
     assertThat(SERVER.getAllServeEvents().reversed()).map(event -> event.getRequest().getUrl().replaceAll("[?].*", ""))
-        .containsSubsequence(RECORDS, "/backup-points", RECORDS);
+        .containsSubsequence(RECORDS, RECORDS, "/backup-points", RECORDS);
+  }
+
+  @ParameterizedTest
+  @CsvSource(textBlock = """
+      # first offset, offsets, records, base timestamp, end of the log, exit code
+      2, 1, 0, -1, 4, 8
+      1, 3, 2,  5, 4, 8
+      # a transaction marker
+      2, 1, 0,  0, 4, 0
+      # compaction only after the point
+      3, 1, 0, -1, 4, 0
+      # no record after the point
+      2, 1, 0, -1, 3, 0
+      """)
+  void compactionBetweenThePreCopyAndThePointMakesTheBackupPartial(long first, int offsets, int records,
+      long baseTimestamp, long logEnd, int exitCode) {
+    compactedTopic("id");
+    ends(1, 2, logEnd);
+    page(2, 4, 3);
+    byte[] batch = new byte[61];
+    ByteBuffer.wrap(batch).putLong(0, first).putInt(8, 49).putInt(23, offsets - 1).putLong(27, baseTimestamp)
+        .putLong(43, -1).putInt(57, records);
+    batches(batch, 4);
+    assertThat(backup(exitCode).err().contains("may lack keys of t:0")).isEqualTo(exitCode != ExitCode.OK);
   }
 
   @Test

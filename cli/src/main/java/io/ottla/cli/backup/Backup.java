@@ -89,10 +89,11 @@ public final class Backup {
       try {
         ObjectNode one = Json.object().put("name", topic.name()).put("partitions", topic.partitions())
             .put("replication_factor", topic.replicationFactor());
-        one.set("configs", changed(maintenance.configs(topic.name()), "DYNAMIC_TOPIC_CONFIG"));
+        JsonNode configs = maintenance.configs(topic.name());
+        one.set("configs", changed(configs, "DYNAMIC_TOPIC_CONFIG"));
         new Schemas(client).get(topic.name()).ifPresent(schema -> one.put(SCHEMA, schema.document()));
         if (withRecords) {
-          records.copy(topic.name());
+          records.copy(topic.name(), configs);
         }
         described.put(topic.name(), one);
       } catch (CommandFailure failure) {

@@ -1,5 +1,6 @@
 package io.ottla.cli.backup;
 
+import com.fasterxml.jackson.databind.JsonNode;
 import io.ottla.cli.client.ClusterClient;
 import io.ottla.cli.client.Maintenance;
 import io.ottla.cli.client.Maintenance.Partition;
@@ -23,15 +24,20 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.concurrent.atomic.AtomicBoolean;
 import org.jspecify.annotations.Nullable;
 
 /**
  * Copies the records of the topics up to a {@link BackupPoint}.
  *
  * <p>Compaction removes a record below the point once its key has a record above the point, and the backup would then
- * have neither. Compacted topics are therefore pre-copied before the point is taken, and are completed first.
+ * have neither. Compacted topics are therefore pre-copied before the point is taken, and are completed first. The
+ * backup is incomplete if compaction has nevertheless reached the few records between the pre-copy and the point.
  */
 final class RecordBackup {
+  /** The second pass copies the records that have arrived during the first, which can take hours. */
+  private static final int PRE_COPY_PASSES = 2;
+
   private final Console console;
   private final ClusterClient client;
   private final BackupDirectory directory;
@@ -39,10 +45,15 @@ final class RecordBackup {
   private final Map<String, PreCopy> preCopies = new HashMap<>();
   private @Nullable BackupPoint point;
   private @Nullable Fallback fallback;
-  private boolean stable;
+  private boolean complete;
 
   /** @param topicId an empty string if no record was read */
-  private record PreCopy(String topicId, List<ConsumeRun.Range> ranges) {}
+  private record PreCopy(String topicId, List<ConsumeRun.Range> ranges) {
+    /** Returns the first offset of a partition that is still to be copied. */
+    long next(int partition, Offsets current) {
+      return Math.max(partition < ranges.size() ? ranges.get(partition).end() : 0, current.beginning());
+    }
+  }
 
   /** @param cause why the cluster has not taken the point */
   private record Fallback(OverlapCheck check, CommandFailure cause) {}
@@ -60,8 +71,12 @@ final class RecordBackup {
 
   /** Takes the point, and waits until its records are readable. */
   BackupPoint begin(Duration transactionWait) throws IOException, InterruptedException {
-    for (Summary topic : userTopics(topics)) {
-      preCopyIfCompacted(topic);
+    List<Summary> candidates = userTopics(topics);
+    for (int pass = 0; pass < PRE_COPY_PASSES; pass++) {
+      for (Summary topic : candidates) {
+        preCopyIfCompacted(topic);
+      }
+      candidates = candidates.stream().filter(topic -> preCopies.containsKey(topic.name())).toList();
     }
     try {
       point = BackupPoint.take(client);
@@ -69,28 +84,44 @@ final class RecordBackup {
       fallback = new Fallback(new OverlapCheck(client), failure);
       point = fallback.check().readPoint();
     }
-    stable = new OpenTransactions(console, topics).await(point, transactionWait);
+    complete = new OpenTransactions(console, topics).await(point, transactionWait);
     return point;
   }
 
   private void preCopyIfCompacted(Summary topic) throws IOException, InterruptedException {
     try {
-      if (new Maintenance(client).configs(topic.name()).valueStream().anyMatch(
-          one -> Restore.name(one).equals("cleanup.policy") && one.path("value").asText().contains("compact"))) {
+      if (isCompacted(new Maintenance(client).configs(topic.name()))) {
+        PreCopy earlier = preCopies.get(topic.name());
+        if (earlier == null || earlier.topicId().isEmpty()) {
+          earlier = restart(topic.name(), "");
+        }
         List<ConsumeRun.Range> ranges = new ArrayList<>();
         for (int number = 0; number < topic.partitions(); number++) {
           // Each transaction below the last stable offset is decided, so it is part of every later point.
           Offsets offsets = topics.offsets(topic.name(), number);
-          ranges.add(new ConsumeRun.Range(number, offsets.beginning(), offsets.end()));
+          ranges.add(new ConsumeRun.Range(number, earlier.next(number, offsets), offsets.end()));
         }
-        preCopies.put(topic.name(), new PreCopy(append(topic.name(), "", ranges, (_, _) -> true), ranges));
+        String topicId = append(topic.name(), earlier.topicId(), ranges, (_, _) -> true);
+        preCopies.put(topic.name(), new PreCopy(topicId, ranges));
       }
     } catch (CommandFailure failure) {
       if (failure.exitCode() != ExitCode.NOT_FOUND) {
         throw failure;
       }
+      preCopies.remove(topic.name());
       directory.removeRecords(topic.name());
     }
+  }
+
+  private static boolean isCompacted(JsonNode configs) {
+    return configs.valueStream()
+        .anyMatch(one -> Restore.name(one).equals("cleanup.policy") && one.path("value").asText().contains("compact"));
+  }
+
+  /** Discards the copied records of a topic. */
+  private PreCopy restart(String topic, String topicId) throws IOException {
+    directory.removeRecords(topic);
+    return new PreCopy(topicId, List.of());
   }
 
   /** Returns the current topics in the order in which they must be copied, and removes the files of deleted topics. */
@@ -105,24 +136,22 @@ final class RecordBackup {
   }
 
   /** Completes the file of a topic. A topic or partition that is newer than the point has no records. */
-  void copy(String topic) throws IOException, InterruptedException {
+  void copy(String topic, JsonNode configs) throws IOException, InterruptedException {
     BackupPoint.Topic ends = Objects.requireNonNull(point).topic(topic);
     PreCopy earlier = preCopies.get(topic);
     if (earlier == null || earlier.topicId().isEmpty() || ends.partitions().isEmpty()
         || !(ends.id().isEmpty() || ends.id().equals(earlier.topicId()))) {
-      directory.removeRecords(topic);
-      earlier = new PreCopy(ends.id(), List.of());
+      earlier = restart(topic, ends.id());
     }
     List<ConsumeRun.Range> ranges = new ArrayList<>();
     List<OmittedRecords> omitted = new ArrayList<>();
     for (int number = 0; number < ends.partitions().size(); number++) {
       BackupPoint.End end = ends.partitions().get(number);
       Offsets current = topics.offsets(topic, number);
-      long copied = number < earlier.ranges().size() ? earlier.ranges().get(number).end() : 0;
       // The readable end is below the point only if a transaction has outlasted the wait.
-      ranges.add(new ConsumeRun.Range(number, Math.max(copied, current.beginning()),
+      ranges.add(new ConsumeRun.Range(number, earlier.next(number, current),
           Math.min(end.highWatermark(), current.end())));
-      omitted.add(OmittedRecords.find(client, new Partition(topic, number), ends.id(), end));
+      omitted.add(OmittedRecords.find(new StoredBatches(client, new Partition(topic, number), ends.id()), end));
     }
     append(topic, earlier.topicId(), ranges, (partition, offset) -> {
       if (fallback != null) {
@@ -130,6 +159,29 @@ final class RecordBackup {
       }
       return !omitted.get(partition).contains(offset);
     });
+    if (isCompacted(configs)) {
+      for (ConsumeRun.Range range : ranges) {
+        checkCompaction(new Partition(topic, range.partition()), ends, range);
+      }
+    }
+  }
+
+  /** Reports a copied range from which compaction may have removed a record in favor of one after the point. */
+  private void checkCompaction(Partition partition, BackupPoint.Topic ends, ConsumeRun.Range copied) {
+    // A transaction that was open at the point has its marker after the point.
+    if (copied.start() >= copied.end() || topics.offsets(partition.topic(), partition.number())
+        .highWatermark() <= ends.partitions().get(partition.number()).highWatermark()) {
+      return;
+    }
+    AtomicBoolean compacted = new AtomicBoolean();
+    new StoredBatches(client, partition, ends.id()).forEach(copied.start(), copied.end(),
+        batch -> compacted.compareAndSet(false, batch.compacted()));
+    if (compacted.get()) {
+      complete = false;
+      console.printErr("the backup may lack keys of " + partition + " or have outdated values for them, because "
+          + "compaction has removed records from offset " + copied.start() + " on during the backup");
+      console.printErr("       run the backup again; if this recurs, raise the topic's min.compaction.lag.ms");
+    }
   }
 
   /** Appends records to a topic's file, and returns the topic's id if it is known. */
@@ -152,7 +204,7 @@ final class RecordBackup {
   /** Reports a transaction that may be split, and returns whether the backup has all records up to a valid point. */
   boolean finish() {
     if (fallback == null || !fallback.check().hasOverlap()) {
-      return stable;
+      return complete;
     }
     console.printErr("the backup may have only a part of a transaction, because transactions ran during it and the "
         + "cluster did not provide a consistent point: " + fallback.cause().text());
