@@ -183,6 +183,8 @@ final class FakeRegistry implements AutoCloseable {
     } else if (method.equals("DELETE")) {
       if (path.get(3).equals("1") && versions.stream().anyMatch(one -> !isDeleted(one) && references(one, subject)))
         return 42_206;
+      if (subject.endsWith("-key") && !query.contains("force=true"))
+        return 42_206;
       of(subject, true).filter(one -> one.path("version").asText().equals(path.get(3)))
           .forEach(one -> one.put("deleted", true));
     } else if (body.has("ruleSet")) {

@@ -87,6 +87,14 @@ class SchemasImportTest {
   }
 
   @Test
+  void aDeletedVersionIsDeletedAlthoughItEncodesTheKeysOfATopic() {
+    source.add("t-key", 1, 21, "k1");
+    source.add("t-key", 2, 22, "k2").put("deleted", true);
+    assertThat(run().exitCode()).isEqualTo(ExitCode.OK);
+    assertThat(target.contents()).isEqualTo(source.contents());
+  }
+
+  @Test
   void theBrokerLearnsWhichKindOfRegistryHasNumberedTheMessages() {
     source.add("p", 1, 30, "p1").put("schemaType", "PROTOBUF");
     assertThat(run().exitCode()).isEqualTo(ExitCode.OK);

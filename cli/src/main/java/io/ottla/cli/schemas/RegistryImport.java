@@ -20,6 +20,7 @@ import java.util.function.Predicate;
  */
 public final class RegistryImport {
   private static final int NOT_PERMITTED = 42_205;
+  private static final int VERSION_IN_USE = 42_206;
   /** Overrides the subject's config, which would otherwise change the text that belongs to an id. */
   private static final String AS_IS = "&normalize=false";
 
@@ -126,7 +127,12 @@ public final class RegistryImport {
   }
 
   private boolean delete(VersionKey key) {
-    Reply reply = registry.write("DELETE", Registry.subjectPath(key.subject()) + "/versions/" + key.version(), "");
+    String path = Registry.subjectPath(key.subject()) + "/versions/" + key.version();
+    Reply reply = registry.write("DELETE", path, "");
+    if (reply.errorCode() == VERSION_IN_USE) {
+      // The source has deleted the version, even if it encodes a topic's keys. Brokers of 0.4.0 do not know `force`.
+      reply = registry.write("DELETE", path + "?force=true", "");
+    }
     // The status 404 means that an earlier attempt or another client has deleted the version.
     return reply.status() == 404 || accepted(reply, key + " was not soft-deleted");
   }

@@ -7,8 +7,12 @@ import io.ottla.common.metadata.MetadataFixtures;
 import io.ottla.common.metadata.MetadataImage;
 import io.ottla.common.metadata.MetadataLevel;
 import io.ottla.common.metadata.MetadataRecord;
+import io.ottla.common.metadata.MetadataRecord.MirrorRecord;
+import io.ottla.common.metadata.mirror.Mirror;
+import io.ottla.common.metadata.mirror.MirrorTopic;
 import io.ottla.common.metadata.registry.RegistryMode;
 import io.ottla.common.metadata.settings.TopicTyping;
+import java.util.List;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -61,6 +65,18 @@ class KeyVersionPinTest {
   @CsvSource({"key.schema.version,latest,latest", "key.schema.version,7,7", "key.subject.name.strategy,RECORD_NAME,"})
   void aTopicWithAVersionOrAnotherStrategyIsUnchanged(String name, String value, @Nullable String expected) {
     registry.image = MetadataFixtures.next(registry.image, new MetadataRecord.ConfigRecord(TOPIC, name, value));
+    registry.register(KEYS, "a");
+    registry.register(KEYS, "b");
+    assertThat(pinned()).isEqualTo(expected);
+  }
+
+  @ParameterizedTest
+  @CsvSource({"MIRRORING,", "PROMOTED,1"})
+  void aMirrorTopicIsPinnedOnlyAfterItsPromotion(MirrorTopic.State state, @Nullable String expected) {
+    registry.image = MetadataFixtures.next(registry.image,
+        new MirrorRecord.Put(new Mirror("m", "old", "c1", List.of("*"), List.of(), List.of(), List.of(), true)),
+        new MirrorRecord.Topic(new MirrorTopic("m", "orders", MetadataFixtures.TOPIC, null, state, null, 9, false,
+            List.of(), List.of())));
     registry.register(KEYS, "a");
     registry.register(KEYS, "b");
     assertThat(pinned()).isEqualTo(expected);

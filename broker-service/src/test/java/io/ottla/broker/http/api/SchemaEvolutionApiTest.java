@@ -83,6 +83,13 @@ class SchemaEvolutionApiTest {
         .DELETE().build()).statusCode()).isEqualTo(200);
   }
 
+  private static HttpResponse<String> deleteKeys(int status, String version) throws Exception {
+    HttpResponse<String> response = ApiServer
+        .send(HttpRequest.newBuilder(ApiServer.uri("/subjects/orders-key/versions/" + version)).DELETE().build());
+    assertThat(response.statusCode()).as(response.body()).isEqualTo(status);
+    return response;
+  }
+
   private static HttpResponse<String> post(int status, String path, String type, String body, String... headers)
       throws Exception {
     HttpRequest.Builder request = HttpRequest.newBuilder(ApiServer.uri(path)).header("Content-Type", type)
@@ -285,6 +292,20 @@ class SchemaEvolutionApiTest {
         .contains("key.schema.version selects version 1");
     assertThat(broker.records().stream().map(one -> HexFormat.of().formatHex(Objects.requireNonNull(one.key()))))
         .containsExactly("000000000102", "000000000102");
+  }
+
+  @Test
+  void atLevel6TheVersionThatEncodesKeysIsDeletedOnlyWithForce() throws Exception {
+    set("key.schema.validation", "full");
+    avro("orders-key", contact(""));
+    avro("orders-key", contact(FAX));
+    cluster.change(List.of(new MetadataRecord.FeatureLevel(MetadataLevel.FEATURE, MetadataLevel.RELEASE_0_5)));
+
+    for (String version : List.of("2", "latest")) {
+      assertThat(deleteKeys(422, version).body()).contains("42206", "key.schema.version to 1");
+    }
+    deleteKeys(200, "2?force=true");
+    deleteKeys(200, "1"); // without a version, keys are rejected instead of moved
   }
 
   private static List<String> warnings(String keyType) throws Exception {

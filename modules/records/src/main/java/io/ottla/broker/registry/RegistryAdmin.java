@@ -7,6 +7,7 @@ import io.ottla.common.metadata.registry.RegistryConfig;
 import io.ottla.common.metadata.registry.RegistryImage;
 import io.ottla.common.metadata.registry.RegistryMode;
 import io.ottla.common.metadata.registry.Subject;
+import io.ottla.common.registry.KeyVersionPin;
 import io.ottla.common.security.AclOperation;
 import io.ottla.common.wire.admin.AlterRegistryConfigRequest;
 import io.ottla.common.wire.admin.AlterRegistryModeRequest;
@@ -37,6 +38,13 @@ public final class RegistryAdmin {
   public List<Integer> delete(String subject, @Nullable Integer version, boolean permanent) {
     access.require(context, AclOperation.DELETE, subject);
     return cluster.administer(new DeleteSubjectRequest(subject, version, permanent)).versions();
+  }
+
+  /** Like {@link #delete}, but rejects a soft deletion that would change the bytes of a topic's keys. */
+  public List<Integer> deleteKeepingKeys(String subject, int version) {
+    access.require(context, AclOperation.DELETE, subject);
+    KeyVersionPin.requireDeletionKeepsKeys(cluster.image(), subject, version);
+    return delete(subject, version, false);
   }
 
   /** Returns a config, which always has the effective compatibility level. */

@@ -74,6 +74,11 @@ final class RegistryQuery {
   @interface Permanent {}
 
   @Retention(RetentionPolicy.RUNTIME)
+  @Parameter(name = "force", in = ParameterIn.QUERY, schema = @Schema(implementation = Boolean.class),
+      description = "Also delete the version that encodes the keys of a topic without `key.schema.version`.")
+  @interface ForceDeletion {}
+
+  @Retention(RetentionPolicy.RUNTIME)
   @Parameter(name = "subject", in = ParameterIn.QUERY, schema = @Schema(implementation = String.class),
       description = "A hint of Confluent's clients. The response is the same for every subject.")
   @Parameter(name = "fetchMaxId", in = ParameterIn.QUERY, hidden = true,

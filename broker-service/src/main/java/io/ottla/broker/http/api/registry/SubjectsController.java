@@ -159,10 +159,15 @@ public final class SubjectsController {
       description = "After a soft deletion, the ID of the schema still resolves.")
   @ApiResponse(responseCode = "200", description = "The deleted version.")
   @RegistryQuery.Permanent
+  @RegistryQuery.ForceDeletion
   @DeleteMapping("/subjects/{subject}/versions/{version}")
   int deleteVersion(RegistryAdmin admin, @PathVariable String subject,
       @Parameter(example = "2") @PathVariable String version, HttpServletRequest request) {
-    return admin.delete(subject, RegistryQuery.version(version), RegistryQuery.flag(request, "permanent")).getFirst();
+    int number = RegistryQuery.version(version);
+    boolean permanent = RegistryQuery.flag(request, "permanent");
+    boolean force = RegistryQuery.flag(request, "force");
+    return (permanent || force ? admin.delete(subject, number, permanent) : admin.deleteKeepingKeys(subject, number))
+        .getFirst();
   }
 
   @Operation(operationId = "deleteSubject", summary = "Delete all versions of a subject",
