@@ -118,7 +118,10 @@ public final class QueryParameters {
   }
 
   public static @Nullable UUID uuid(HttpServletRequest request, String name) {
-    String text = request.getParameter(name);
+    return uuid(name, request.getParameter(name));
+  }
+
+  public static @Nullable UUID uuid(String name, @Nullable String text) {
     try {
       return text == null ? null : UUID.fromString(text);
     } catch (IllegalArgumentException e) {

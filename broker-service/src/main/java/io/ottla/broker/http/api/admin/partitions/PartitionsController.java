@@ -21,14 +21,15 @@ import io.ottla.common.error.ErrorCode;
 import io.ottla.common.error.OttlaException;
 import io.ottla.common.metadata.PartitionState;
 import io.swagger.v3.oas.annotations.Operation;
+import io.swagger.v3.oas.annotations.Parameter;
 import io.swagger.v3.oas.annotations.media.ExampleObject;
 import io.swagger.v3.oas.annotations.media.Schema;
 import io.swagger.v3.oas.annotations.responses.ApiResponse;
 import io.swagger.v3.oas.annotations.tags.Tag;
-import jakarta.servlet.http.HttpServletRequest;
 import jakarta.servlet.http.HttpServletResponse;
 import jakarta.validation.Valid;
 import java.util.List;
+import java.util.Map;
 import java.util.function.LongFunction;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
@@ -37,6 +38,7 @@ import org.springframework.web.bind.annotation.PathVariable;
 import org.springframework.web.bind.annotation.PostMapping;
 import org.springframework.web.bind.annotation.RequestBody;
 import org.springframework.web.bind.annotation.RequestMapping;
+import org.springframework.web.bind.annotation.RequestParam;
 import org.springframework.web.bind.annotation.RestController;
 
 /** Describes partitions and replicas, and deletes records. */
@@ -110,14 +112,15 @@ public final class PartitionsController {
   @ExpectedTopicId
   @PostMapping("/{partition}/records:delete")
   DeletedRecordsResource deleteRecords(TopicAdmin topics, RecordGateway records, TopicChangeWarnings queues,
-      HttpServletRequest request, HttpServletResponse response, @PathVariable String topic,
+      @Parameter(hidden = true) @RequestParam Map<String, String> query, HttpServletResponse response,
+      @PathVariable String topic,
       @PathVariable String partition, @Valid @RequestBody PartitionRequests.DeleteRecords body) {
     int number = PathParameters.partition(partition);
     topics.describe(topic, number);
     LongFunction<List<String>> warnings = queues.beforeDeletingRecords(topics.describe(topic), number);
     try {
       long start = records.deleteRecords(topic, number, body.beforeOffset(),
-          QueryParameters.uuid(request, ExpectedTopicId.NAME));
+          QueryParameters.uuid(ExpectedTopicId.NAME, query.get(ExpectedTopicId.NAME)));
       warnings.apply(start).forEach(warning -> Warnings.add(response, warning));
       return new DeletedRecordsResource(start);
     } catch (OttlaException e) {

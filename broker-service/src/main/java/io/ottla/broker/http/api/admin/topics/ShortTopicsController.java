@@ -12,10 +12,11 @@ import io.ottla.common.metadata.TopicImage;
 import io.ottla.common.wire.admin.CreateTopicRequest;
 import io.ottla.common.wire.admin.CreateTopicResponse;
 import io.swagger.v3.oas.annotations.Operation;
+import io.swagger.v3.oas.annotations.Parameter;
 import io.swagger.v3.oas.annotations.responses.ApiResponse;
 import io.swagger.v3.oas.annotations.tags.Tag;
-import jakarta.servlet.http.HttpServletRequest;
 import jakarta.validation.Valid;
+import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
@@ -26,6 +27,7 @@ import org.springframework.web.bind.annotation.PathVariable;
 import org.springframework.web.bind.annotation.PutMapping;
 import org.springframework.web.bind.annotation.RequestBody;
 import org.springframework.web.bind.annotation.RequestMapping;
+import org.springframework.web.bind.annotation.RequestParam;
 import org.springframework.web.bind.annotation.RestController;
 
 /** Creates and deletes a topic at the path under which its records are produced and read. */
@@ -69,7 +71,7 @@ public final class ShortTopicsController {
   @ExpectedTopicId
   @DeleteMapping
   ResponseEntity<Void> delete(TopicAdmin topics, TopicChangeWarnings queues,
-      @PathVariable String topic, HttpServletRequest request) {
-    return resources.delete(topics, queues, topic, request);
+      @PathVariable String topic, @Parameter(hidden = true) @RequestParam Map<String, String> query) {
+    return resources.delete(topics, queues, topic, query);
   }
 }

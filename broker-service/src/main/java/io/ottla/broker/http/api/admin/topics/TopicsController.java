@@ -24,12 +24,12 @@ import io.swagger.v3.oas.annotations.headers.Header;
 import io.swagger.v3.oas.annotations.media.ExampleObject;
 import io.swagger.v3.oas.annotations.media.Schema;
 import io.swagger.v3.oas.annotations.responses.ApiResponse;
-import jakarta.servlet.http.HttpServletRequest;
 import jakarta.validation.Valid;
 import java.lang.annotation.Retention;
 import java.lang.annotation.RetentionPolicy;
 import java.net.URI;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 import org.springframework.http.ResponseEntity;
 import org.springframework.web.bind.annotation.DeleteMapping;
@@ -39,6 +39,7 @@ import org.springframework.web.bind.annotation.PathVariable;
 import org.springframework.web.bind.annotation.PostMapping;
 import org.springframework.web.bind.annotation.RequestBody;
 import org.springframework.web.bind.annotation.RequestMapping;
+import org.springframework.web.bind.annotation.RequestParam;
 import org.springframework.web.bind.annotation.RestController;
 
 /** Lists, creates, describes, grows and deletes topics. */
@@ -129,8 +130,8 @@ public final class TopicsController {
   @ExpectedTopicId
   @DeleteMapping("/{topic}")
   ResponseEntity<Void> delete(TopicAdmin topics, TopicChangeWarnings queues, @PathVariable String topic,
-      HttpServletRequest request) {
-    topics.delete(topic, QueryParameters.uuid(request, ExpectedTopicId.NAME));
+      @Parameter(hidden = true) @RequestParam Map<String, String> query) {
+    topics.delete(topic, QueryParameters.uuid(ExpectedTopicId.NAME, query.get(ExpectedTopicId.NAME)));
     return ResponseEntity.noContent().headers(Warnings.headers(queues.ofDeletion(topic))).build();
   }
 
