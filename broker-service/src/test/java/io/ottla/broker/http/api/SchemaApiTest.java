@@ -98,7 +98,8 @@ class SchemaApiTest {
   }
 
   @ParameterizedTest
-  @CsvSource({"/topics/orders,application/vnd.kafka.json.v2+json", "/topics/orders/records,application/json"})
+  @CsvSource({"/topics/orders,application/vnd.kafka.json.v2+json",
+      "/topics/orders/records?split=none,application/json"})
   void aRejectedProduceRequestListsTheViolations(String path, String type) throws Exception {
     cluster.failure = new OttlaException(ErrorCode.SCHEMA_VIOLATION, "No.",
         Map.of("errors", List.of(Map.of("record", 0, "path", "/a", "message", "m"))));

@@ -249,7 +249,8 @@ class AdminApisTest {
     cluster.append(new MetadataRecord.ConfigRecord(orders, "cleanup.policy", "compact"));
     assertThat(errors(Requests.alterConfig(TOPIC, "orders", APPEND, "cleanup.policy", "compact"))).isEmpty();
     cluster.catchUp(Duration.ZERO);
-    assertThat(stored(orders)).isEqualTo(Map.of("cleanup.policy", "compact", "replica.balance.enable", "false"));
+    assertThat(stored(orders))
+        .isEqualTo(Map.of("cleanup.policy", "compact", "key.format", "text", "replica.balance.enable", "false"));
 
     assertThat(errors(Requests.alterConfig(TOPIC, "orders", SUBTRACT, "cleanup.policy", "compact")))
         .as("an empty policy").containsExactly(Errors.INVALID_CONFIG);
@@ -278,7 +279,7 @@ class AdminApisTest {
     assertThat(errors(Requests.alterConfig(TOPIC, "orders", SET, "remote.storage.enable", "true")))
         .containsExactly(Errors.INVALID_CONFIG);
     assertThat(stored(ConfigResource.topic("orders")))
-        .isEqualTo(Map.of("remote.storage.enable", "false", "replica.balance.enable", "false"));
+        .isEqualTo(Map.of("key.format", "text", "remote.storage.enable", "false", "replica.balance.enable", "false"));
   }
 
   @Test
