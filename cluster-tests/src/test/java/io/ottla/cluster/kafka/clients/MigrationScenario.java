@@ -114,9 +114,11 @@ final class MigrationScenario {
     return Pattern.compile(settings.getProperty("config.properties.exclude").replace(',', '|')).asMatchPredicate();
   }
 
+  /** Returns the names of a topic's settings, except the read-only ones, which MirrorMaker never copies. */
   private static List<String> settingNames(Observer cluster, String topic) throws Exception {
     return cluster.admin().describeConfigs(List.of(new ConfigResource(ConfigResource.Type.TOPIC, topic))).all().get()
-        .values().stream().flatMap(config -> config.entries().stream()).map(ConfigEntry::name).toList();
+        .values().stream().flatMap(config -> config.entries().stream()).filter(not(ConfigEntry::isReadOnly))
+        .map(ConfigEntry::name).toList();
   }
 
   private static List<ProducerRecord<String, String>> records(String topic, int from, int to) {
