@@ -236,11 +236,11 @@ test('a rejected record is listed with its reason and is redriven, and the pages
   await page.locator('[name=topic]').fill(topic);
   await page.getByLabel('Lease').first().fill('2 min');
   await page.getByLabel('Retry delays').fill('1 s, 1 min');
-  await page.getByLabel('Dead-letter topic').fill(topic);
+  await page.locator('[name=dead_letter_topic]').fill(topic);
   await button(page.getByRole('dialog'), 'Create queue').click();
   await page.locator('[name=dead_letter_topic][aria-invalid]').waitFor();
   await checkAppearance(page, 'queue-create');
-  await page.getByLabel('Dead-letter topic').fill(dead);
+  await page.locator('[name=dead_letter_topic]').fill(dead);
   await submit(page, 'Create queue');
   await expectCells(page, 'Queues', [0, 6], [[queue, topic, '3', '0', '0', '0']]);
   await checkAppearance(page, 'queues');
@@ -383,7 +383,7 @@ test('a subscription shows its secret once and its failures, and is paused, redr
   await page.locator('[name=topic]').fill(topic);
   await page.locator('[name=url]').fill(`http://127.0.0.1:${receiver.address().port}/hook`);
   await page.getByLabel('Retry delays').fill('100 ms');
-  await page.getByLabel('Dead-letter topic').fill(dead);
+  await page.locator('[name=dead_letter_topic]').fill(dead);
   await page.getByLabel('Request headers').fill('Authorization: Bearer hush');
   assert.match(await page.locator('dialog .command').innerText(), /"Authorization":"…"/);
   await checkAppearance(page, 'subscription-create');

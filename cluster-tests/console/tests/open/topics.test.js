@@ -211,7 +211,14 @@ test('a setting is edited with a unit, validated by the broker, and reset', asyn
   await dialog.getByText(/New value\s*7 d/).waitFor();
   await button(dialog, 'Reset to default').click();
   await eventually(async () =>
-    assert.deepEqual(await page.locator('tbody b').allTextContents(), ['compression.type', 'segment.ms']),
+    assert.deepEqual(await page.locator('tbody b').allTextContents(), ['compression.type', 'key.format', 'segment.ms']),
+  );
+  assert.equal(
+    await page
+      .getByRole('row', { name: /^key.format/ })
+      .getByRole('button')
+      .count(),
+    0,
   );
   assert.equal((await setting(topic, 'retention.ms')).source, 'DEFAULT_CONFIG');
 });

@@ -36,6 +36,9 @@ export default class ConfigPage extends TopicPage {
 
   /** @param {Setting} setting */
   #buttons(setting) {
+    if (setting.name === 'key.format') {
+      return html`<span class="muted">Fixed</span>`;
+    }
     const button = (/** @type {string} */ text, /** @type {typeof editSetting} */ dialog) => {
       const click = async () => (await dialog(this.topic, setting)) && this.#settings.refresh();
       return html`<button aria-label="${text} ${setting.name}" @click=${click}>${text}</button>`;
