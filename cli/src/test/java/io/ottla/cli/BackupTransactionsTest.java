@@ -26,6 +26,7 @@ import java.util.stream.LongStream;
 import java.util.zip.GZIPInputStream;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -114,6 +115,15 @@ class BackupTransactionsTest {
     assertThat(copied()).containsExactly(0, 2, 3);
     assertThat(Json.parse(Files.readAllBytes(home.resolve("b/cluster.json"))).path("groups").toString())
         .isEqualTo("[{\"group\":\"g\",\"offsets\":[{\"topic\":\"t\",\"partition\":0,\"offset\":1}]}]");
+  }
+
+  @Test
+  @Timeout(30)
+  void aLogThatIsTruncatedAfterThePointFailsTheBackup() {
+    SERVER.stubFor(post("/backup-points").willReturn(okJson(point("id", 6, "{\"producer_id\":7,\"first_offset\":1}"))));
+    ends(9, 9);
+    batches(1, 7, 8);
+    assertThat(backup(ExitCode.FAILED).err()).contains("t:0 ends at offset 3, although it ended at 6");
   }
 
   private static void compactedTopic(String idAtThePoint) {

@@ -6,12 +6,13 @@ import io.ottla.cli.client.Topics;
 import io.ottla.cli.client.Topics.Offsets;
 import io.ottla.cli.client.Topics.Summary;
 import io.ottla.cli.terminal.CommandFailure;
-import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.stream.Gatherers;
+import java.util.stream.IntStream;
 
 /**
  * Reads a {@link BackupPoint} with ordinary requests if the cluster cannot take one, and detects the transactions that
@@ -20,6 +21,9 @@ import java.util.concurrent.ConcurrentHashMap;
  * marker between the samples. A marker is an offset without a record.
  */
 final class OverlapCheck {
+  /** The sooner a sample is complete, the fewer transactions overlap it. */
+  private static final int CONCURRENT_PARTITIONS = 16;
+
   private final ClusterClient client;
   private final Topics topics;
   private final Map<Partition, Long> firstSample = new HashMap<>();
@@ -57,15 +61,10 @@ final class OverlapCheck {
   private Map<String, List<Offsets>> sample() {
     Map<String, List<Offsets>> all = new HashMap<>();
     for (Summary topic : RecordBackup.userTopics(topics)) {
-      List<Offsets> ranges = new ArrayList<>();
-      for (int number = 0; number < topic.partitions(); number++) {
-        Optional<Offsets> range = OpenTransactions.offsets(topics, new Partition(topic.name(), number));
-        if (range.isEmpty()) {
-          break;
-        }
-        ranges.add(range.get());
-      }
-      all.put(topic.name(), ranges);
+      all.put(topic.name(), IntStream.range(0, topic.partitions()).boxed()
+          .gather(Gatherers.mapConcurrent(CONCURRENT_PARTITIONS,
+              number -> OpenTransactions.offsets(topics, new Partition(topic.name(), number))))
+          .takeWhile(Optional::isPresent).map(Optional::orElseThrow).toList());
     }
     return all;
   }

@@ -4,6 +4,8 @@ import io.ottla.cli.client.ClusterClient;
 import io.ottla.cli.client.Maintenance.Partition;
 import io.ottla.cli.client.Reply;
 import io.ottla.cli.client.Topics;
+import io.ottla.cli.terminal.CommandFailure;
+import io.ottla.cli.terminal.ExitCode;
 import java.nio.ByteBuffer;
 import java.util.function.Consumer;
 
@@ -29,7 +31,11 @@ record StoredBatches(ClusterClient client, Partition partition, String topicId) 
    */
   record Batch(long first, long end, long producerId, boolean compacted) {}
 
-  /** Visits the batches that start below {@code end}, from the one that contains {@code start}. */
+  /**
+   * Visits the batches that start below {@code end}, from the one that contains {@code start}.
+   *
+   * @param end at most an earlier high watermark
+   */
   void forEach(long start, long end, Consumer<Batch> visitor) {
     long next = start;
     while (next < end) {
@@ -45,7 +51,13 @@ record StoredBatches(ClusterClient client, Partition partition, String topicId) 
         visitor.accept(batch(batches, at));
         at += LENGTH + Integer.BYTES + batches.getInt(at + LENGTH);
       }
-      next = page.headers().firstValueAsLong("Next-Offset").orElseThrow();
+      long after = page.headers().firstValueAsLong("Next-Offset").orElseThrow();
+      if (after <= next) {
+        throw new CommandFailure(ExitCode.FAILED,
+            partition + " ends at offset " + next + ", although it ended at " + end + " earlier in the backup",
+            "an unclean election may have truncated it; run the backup again in an empty directory");
+      }
+      next = after;
     }
   }
 
