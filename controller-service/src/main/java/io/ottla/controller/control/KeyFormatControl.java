@@ -23,7 +23,7 @@ final class KeyFormatControl {
    */
   static void prepareCreation(MetadataImage image, Map<String, String> configs, boolean restored) {
     if (image.level() >= MetadataLevel.RELEASE_0_5) {
-      configs.putIfAbsent(NAME, (restored ? KeyFormat.JSON : KeyFormat.ofNewTopic(image.level())).value());
+      configs.putIfAbsent(NAME, (restored ? KeyFormat.JSON : KeyFormat.TEXT).value());
     } else if (KeyFormat.TEXT.value().equals(configs.remove(NAME))) {
       throw ErrorCode.UNSUPPORTED_LEVEL.exception(NAME + "=text requires " + MetadataLevel.FEATURE + " "
           + MetadataLevel.RELEASE_0_5 + ", but the cluster has " + image.level()
