@@ -2,6 +2,7 @@ package io.ottla.cluster.stored;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import com.fasterxml.jackson.databind.JsonNode;
 import io.ottla.cluster.kit.ClusterHarness;
 import io.ottla.cluster.kit.Http;
 import io.ottla.cluster.kit.Node;
@@ -10,9 +11,12 @@ import io.ottla.cluster.kit.Waiting;
 import io.ottla.common.metadata.MetadataLevel;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.function.Supplier;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -78,13 +82,21 @@ class LastReleaseIT {
       Node controller = cluster.controllers().getFirst();
       Node broker = cluster.brokers().getLast();
       String supported = " supports metadata.level 1 to " + RELEASED_LEVEL;
+      createTopic(cluster, "early");
+      List<Integer> placement = partitionsOfKeys(cluster, broker, "early");
 
       restart(cluster, current, cluster.brokers().getFirst());
+      assertThatKeysGoTo(placement, cluster, "early");
       operator.await("features upgrade", "controller " + controller.id() + supported);
       restart(cluster, current, controller);
       operator.await("features upgrade", "broker " + broker.id() + supported);
+      createTopic(cluster, "late");
+      assertThatKeysGoTo(placement, cluster, "early", "late");
       restart(cluster, current, broker);
       operator.await("features upgrade", "metadata.level is " + NEWEST_LEVEL);
+      assertThatKeysGoTo(placement, cluster, "early", "late");
+      createTopic(cluster, "text");
+      assertThat(partitionsOfKeys(cluster, broker, "text")).isNotEqualTo(placement);
 
       assertThatTheReleaseExits(cluster, broker, supported + ", and the cluster has " + NEWEST_LEVEL + ": start");
       assertThatTheReleaseExits(cluster, controller, "The cluster has metadata.level " + NEWEST_LEVEL
@@ -96,6 +108,30 @@ class LastReleaseIT {
     } finally {
       cluster.stop(failed);
     }
+  }
+
+  private static void createTopic(ClusterHarness cluster, String topic) {
+    cluster.api(cluster.brokers().getFirst()).administer("POST", "/topics",
+        Map.of("topic_name", topic, "partitions_count", 12, "replication_factor", 1), LIMIT);
+  }
+
+  private static void assertThatKeysGoTo(List<Integer> placement, ClusterHarness cluster, String... topics) {
+    for (Node broker : cluster.brokers()) {
+      for (String topic : topics) {
+        assertThat(partitionsOfKeys(cluster, broker, topic)).as(topic + " through " + broker).isEqualTo(placement);
+      }
+    }
+  }
+
+  /** Produces with {@code application/json}, whose keys depend on the topic's {@code key.format}. */
+  private static List<Integer> partitionsOfKeys(ClusterHarness cluster, Node broker, String topic) {
+    String body = IntStream.range(0, 10).mapToObj("{\"key\":\"order-%d\",\"value\":1}"::formatted)
+        .collect(Collectors.joining(",", "{\"records\":[", "]}"));
+    String url = broker.clientUrl() + "/topics/" + topic;
+    JsonNode offsets = Http.answered(url, cluster.http().post(url, "application/json", body, LIMIT)).json()
+        .path("offsets");
+    assertThat(offsets).hasSize(10).allMatch(one -> one.path("error_code").isNull());
+    return offsets.valueStream().map(one -> one.path("partition").intValue()).toList();
   }
 
   private static void restart(ClusterHarness cluster, Path checkout, Node node) {
