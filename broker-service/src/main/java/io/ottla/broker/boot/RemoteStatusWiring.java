@@ -43,9 +43,15 @@ class RemoteStatusWiring {
   InitializingBean storageEndpoints(BrokerNode node, InternalServer server, RemoteStatus status, MonotonicClock clock,
       ObjectProvider<Bucket> buckets, ObjectProvider<RemoteTask> tasks) {
     Bucket bucket = buckets.getIfAvailable();
+    BucketProbe probe = bucket == null ? null : new BucketProbe(bucket, clock, PROBE_WAIT);
     BrokerStorage storage = new BrokerStorage(node.view(), topics -> leaderLogs(node.hostedReplicas(), topics), status,
-        bucket == null ? null : new BucketProbe(bucket, clock, PROBE_WAIT), tasks.stream().toList());
-    return () -> StorageEndpoints.addTo(server, storage);
+        probe, tasks.stream().toList());
+    return () -> {
+      StorageEndpoints.addTo(server, storage);
+      if (probe != null) {
+        node.addMetadataListener(_ -> probe.warmUp(node.view().clusterId()));
+      }
+    };
   }
 
   @Bean

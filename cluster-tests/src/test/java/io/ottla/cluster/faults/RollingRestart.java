@@ -68,6 +68,10 @@ final class RollingRestart {
     long start = System.nanoTime();
     run.cluster().restartWithBuildOf(checkout, node);
     run.awaitHealthy();
+    if (node.isBroker() && checkout.equals(run.options().upgradeFrom)) {
+      // Release 0.4.0 would load the bucket's client in its first read, which can outlast the read on a busy machine.
+      run.query("/storage");
+    }
     CheckedRun.log("restarted " + node);
     run.history().add(new Event.Fault("ROLLING", node.toString(), start, System.nanoTime()));
     run.routeTo(_ -> true);

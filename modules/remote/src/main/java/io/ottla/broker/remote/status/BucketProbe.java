@@ -32,6 +32,16 @@ public final class BucketProbe {
     this.patience = patience;
   }
 
+  /**
+   * Starts the first test without waiting for it. A broker's first request loads the bucket's client, which can take
+   * longer than a read waits for its records.
+   */
+  public synchronized void warmUp(String clusterId) {
+    if (latest == null) {
+      current(clusterId);
+    }
+  }
+
   Result test(String clusterId) {
     return current(clusterId).copy().completeOnTimeout(
         new Result(BucketState.UNAVAILABLE, "The bucket has not responded within " + patience.toMillis() + " ms."),

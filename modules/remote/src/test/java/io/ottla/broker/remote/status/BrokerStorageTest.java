@@ -28,6 +28,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.UUID;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicLong;
 import org.junit.jupiter.api.Test;
 
@@ -109,6 +110,22 @@ class BrokerStorageTest {
         assertThat(status().bucket()).isEqualTo(state);
       }
     });
+  }
+
+  @Test
+  void theWarmUpSendsOneRequestHoweverOftenItIsCalled() {
+    BucketProbe probe = new BucketProbe(bucket, nowMs::get, Duration.ofMinutes(1));
+    CompletableFuture<MemoryBucket.Request> first = new CompletableFuture<>();
+    try (MemoryBucket.Fault _ = bucket.before(first::complete)) {
+      probe.warmUp("c");
+      assertThat(first).succeedsWithin(Duration.ofMinutes(1));
+    }
+    probe.test("c"); // waits for the same request
+    nowMs.addAndGet(60_000);
+    probe.warmUp("c");
+    nowMs.addAndGet(-60_000);
+    probe.test("c"); // would wait for a second request
+    assertThat(bucket.count(MemoryBucket.Operation.LIST)).isEqualTo(1);
   }
 
   @Test
