@@ -77,7 +77,8 @@ final class ContentsCheck {
     String url = base + partition.replace("/", "/partitions/");
     JsonNode configs =
         cluster.http().getJson(base + partition.substring(0, partition.indexOf('/')), LIMIT).path("configs");
-    assertThat(configs.path("key.format").asText()).as("the key format of %s", partition).isEqualTo("json");
+    // A broker of the last release has only JSON keys, and lacks the setting.
+    assertThat(configs.path("key.format").asText("json")).as("the key format of %s", partition).isEqualTo("json");
     boolean compacted = configs.path("cleanup.policy").asText().contains("compact");
     JsonNode range = cluster.http().getJson(url + "/offsets", LIMIT);
     long start = range.path("beginning_offset").asLong();
