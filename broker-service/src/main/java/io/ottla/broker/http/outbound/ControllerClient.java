@@ -70,6 +70,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -115,6 +116,8 @@ public final class ControllerClient implements ControllerCalls, AutoCloseable {
   private final NodeCredentials credentials;
   private final RecoveryFence fence;
   private final Map<Address, Controller> controllers = new ConcurrentHashMap<>();
+  /** The reason for the last failed attempt at each controller, unless a later attempt has succeeded. */
+  private final Map<Address, String> lastFailures = new ConcurrentHashMap<>();
   private final ActiveController active;
   private volatile boolean closed;
 
@@ -139,13 +142,13 @@ public final class ControllerClient implements ControllerCalls, AutoCloseable {
 
   @Override
   public RegisterBrokerResponse register(RegisterBrokerRequest request) {
-    return call(new Call<>("/cluster/v1/brokers/register", request, RegisterBrokerResponse.class, REGISTER_TIMEOUT,
+    return callNamingFailures(new Call<>("/cluster/v1/brokers/register", request, RegisterBrokerResponse.class, REGISTER_TIMEOUT,
         attemptTimeout.multipliedBy(2), true));
   }
 
   @Override
   public HeartbeatResponse heartbeat(HeartbeatRequest request) {
-    HeartbeatResponse response = call(new Call<>("/cluster/v1/brokers/heartbeat", request, HeartbeatResponse.class,
+    HeartbeatResponse response = callNamingFailures(new Call<>("/cluster/v1/brokers/heartbeat", request, HeartbeatResponse.class,
         attemptTimeout, attemptTimeout.dividedBy(2), true));
     active.termSeen(response.term());
     return response;
@@ -251,6 +254,20 @@ public final class ControllerClient implements ControllerCalls, AutoCloseable {
 
     Progress(long deadlineMs) {
       this.deadlineMs = deadlineMs;
+    }
+  }
+
+  /** Adds the controllers' addresses and errors to a failure. Only for failures that are logged and reach no client. */
+  private <T> T callNamingFailures(Call<T> call) {
+    try {
+      return call(call);
+    } catch (OttlaException e) {
+      if (e.code() != ErrorCode.CONTROLLER_NOT_AVAILABLE && e.code() != ErrorCode.INDETERMINATE) {
+        throw e;
+      }
+      throw new OttlaException(e.code(), e.getMessage() + lastFailures.entrySet().stream()
+          .map(one -> "; " + one.getKey().host() + ":" + one.getKey().port() + ": " + one.getValue()).sorted()
+          .collect(Collectors.joining()));
     }
   }
 
@@ -375,7 +392,8 @@ public final class ControllerClient implements ControllerCalls, AutoCloseable {
         return new Attempt<>(null, true, active.address(), "another controller became active");
       }
       controller.breaker().onSuccess(System.nanoTime() - startNanos, TimeUnit.NANOSECONDS);
-      return interpret(call, controller, response, progress);
+      lastFailures.remove(controller.address());
+      return recorded(controller, interpret(call, controller, response, progress));
     } catch (PeerException e) {
       if (e.wasRefused()) {
         // The circuit breaker ignores a refused connection: it fails fast, and the controller may be back at any
@@ -385,12 +403,19 @@ public final class ControllerClient implements ControllerCalls, AutoCloseable {
         controller.breaker().onError(System.nanoTime() - startNanos, TimeUnit.NANOSECONDS, e);
       }
       active.failed(controller.address());
-      return new Attempt<>(null, e.mayHaveBeenSent(), null, String.valueOf(e.getMessage()));
+      return recorded(controller, new Attempt<>(null, e.mayHaveBeenSent(), null, String.valueOf(e.getMessage())));
     } catch (InterruptedException e) {
       controller.breaker().releasePermission();
       Thread.currentThread().interrupt();
       throw new OttlaException(ErrorCode.INDETERMINATE, "interrupted while waiting for the controller");
     }
+  }
+
+  private <T> Attempt<T> recorded(Controller controller, Attempt<T> attempt) {
+    if (attempt.value() == null) {
+      lastFailures.put(controller.address(), attempt.reason());
+    }
+    return attempt;
   }
 
   /**

@@ -145,6 +145,20 @@ class ControllerClientTest {
     second.verify(2, postRequestedFor(urlEqualTo(HEARTBEAT)));
   }
 
+  @Test
+  void aFailedHeartbeatNamesEachControllerAndItsError() {
+    first.stubFor(post(HEARTBEAT).willReturn(refusal(ErrorCode.NOT_CONTROLLER)));
+    int stopped = second.port();
+    second.stop();
+    try (ControllerClient both = client(first.port(), stopped)) {
+      // The first heartbeat of a process can time out while classes are loaded.
+      await().atMost(PATIENCE).untilAsserted(() -> assertThat(
+          catchThrowableOfType(OttlaException.class, () -> both.heartbeat(heartbeat())))
+          .hasMessageContaining("127.0.0.1:" + first.port() + ": not the active controller")
+          .hasMessageContaining(stopped + " cannot be reached"));
+    }
+  }
+
   /** M14: what failed is named as the controllers read it. */
   @Test
   void aHeartbeatNamesWhatFailed() {

@@ -171,7 +171,7 @@ public final class BrokerSession {
   }
 
   /** Returns whether less than the session timeout has elapsed since the given moment on both clocks. */
-  private boolean isRecent(Moment moment) {
+  boolean isRecent(Moment moment) {
     return now().isWithin(sessionMs, moment);
   }
 

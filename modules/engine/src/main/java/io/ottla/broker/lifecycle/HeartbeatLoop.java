@@ -39,6 +39,7 @@ public final class HeartbeatLoop implements AutoCloseable {
   private final BooleanSupplier ready;
   private final Supplier<StorageReport> storage;
   private final DiskReportSchedule disks;
+  private final LeaseLog leaseLog;
   private final Consumer<Throwable> fatal;
   private final Thread thread = new Thread(this::run, "ottla-heartbeat");
   private final Semaphore wakeups = new Semaphore(0);
@@ -73,6 +74,7 @@ public final class HeartbeatLoop implements AutoCloseable {
     this.ready = ready;
     this.storage = storage;
     this.disks = new DiskReportSchedule(intervalMs, disk);
+    this.leaseLog = new LeaseLog(session);
     this.fatal = fatal;
   }
 
@@ -199,6 +201,7 @@ public final class HeartbeatLoop implements AutoCloseable {
   }
 
   void onResponse(BrokerSession.Moment sentAt, HeartbeatResponse response) {
+    leaseLog.onResponse(sentAt);
     logFencingChange(response);
     if (addressProblem == null && response.addressProblem() != null) {
       LOG.warn("event=address_unverified reason=\"{}\" remedy=\"check advertised.listeners and the firewall; the "
@@ -248,7 +251,7 @@ public final class HeartbeatLoop implements AutoCloseable {
             e.getMessage());
         throw e;
       }
-      LOG.debug("event=heartbeat_failed code={} reason=\"{}\"", e.code(), e.getMessage());
+      leaseLog.onFailure(sentAt, e);
       session.onHeartbeatFailed(sentAt);
       return NO_RESPONSE;
     }
