@@ -103,13 +103,13 @@ public final class ErrorResponseWriter {
   /** Reports a temporary error with status 200, because a browser's EventSource never retries any other status. */
   private static void writeAsEvent(HttpServletResponse response, JsonBytes error, long retrySeconds)
       throws IOException {
-    byte[] events = ("retry: " + 1000 * Math.max(1, retrySeconds) + "\n\nevent: failure\ndata: " + error + "\n\n")
-        .getBytes(UTF_8);
+    String text = "retry: " + 1000 * Math.max(1, retrySeconds) + "\n\nevent: failure\ndata: " + error + "\n\n";
+    JsonBytes events = JsonBytes.forLines(text.length(), null).raw(text.getBytes(UTF_8));
     response.setStatus(HttpServletResponse.SC_OK);
-    response.setContentType(TailType.SSE);
+    response.setContentType(TailType.EVENT_STREAM.contentType());
     response.setHeader("X-Accel-Buffering", "no");
-    response.setContentLength(events.length);
-    response.getOutputStream().write(events);
+    response.setContentLength(events.length());
+    events.writeTo(response.getOutputStream());
     response.flushBuffer();
   }
 

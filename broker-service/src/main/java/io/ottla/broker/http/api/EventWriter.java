@@ -33,16 +33,13 @@ public abstract class EventWriter {
   }
 
   protected final void write(String text) {
-    try {
-      body.write(text.getBytes(StandardCharsets.UTF_8));
-    } catch (IOException e) {
-      throw new UncheckedIOException(e);
-    }
+    byte[] utf8 = text.getBytes(StandardCharsets.UTF_8);
+    write(buffer(utf8.length).raw(utf8));
   }
 
   /** Returns a bounded buffer for one event, which writes to the client whenever it is full. */
   protected final JsonBytes buffer(long expectedBytes) {
-    return new JsonBytes((int) Math.min(MAX_BUFFER_BYTES, expectedBytes), body);
+    return JsonBytes.forLines((int) Math.min(MAX_BUFFER_BYTES, expectedBytes), body);
   }
 
   /** Writes the rest of a {@link #buffer}. */

@@ -1,5 +1,7 @@
 package io.ottla.broker.http.api;
 
+import static io.ottla.formats.text.ByteScan.unicodeLineBreak;
+
 import com.fasterxml.jackson.core.io.NumberOutput;
 import io.ottla.formats.text.ByteScan;
 import java.io.ByteArrayOutputStream;
@@ -25,6 +27,9 @@ import org.jspecify.annotations.Nullable;
 public final class JsonBytes {
   private static final byte[] HEX = "0123456789abcdef".getBytes(StandardCharsets.US_ASCII);
   private static final byte[] NULL = ascii("null");
+  private static final byte[] NEXT_LINE = ascii("\\u0085");
+  private static final byte[] LINE_SEPARATOR = ascii("\\u2028");
+  private static final byte[] PARAGRAPH_SEPARATOR = ascii("\\u2029");
   private static final long[] POWERS_OF_TEN = LongStream.iterate(1, power -> 10 * power).limit(19).toArray();
   private static final int MAX_LONG_DIGITS = 20;
   /** A multiple of three, so that only the last chunk is padded. */
@@ -33,6 +38,7 @@ public final class JsonBytes {
   private static final int MAX_CHUNK = 256 * 1024;
 
   private final @Nullable OutputStream stream;
+  private final boolean escapesLineBreaks;
   private final List<byte[]> full = new ArrayList<>(0);
   private int fullLength;
   private byte[] bytes;
@@ -48,8 +54,22 @@ public final class JsonBytes {
    * last chunk. If the stream fails, the append methods throw {@link UncheckedIOException}.
    */
   public JsonBytes(int expected, @Nullable OutputStream stream) {
+    this(expected, stream, false);
+  }
+
+  private JsonBytes(int expected, @Nullable OutputStream stream, boolean escapesLineBreaks) {
     this.stream = stream;
+    this.escapesLineBreaks = escapesLineBreaks;
     this.bytes = chunk(expected);
+  }
+
+  /**
+   * Creates a buffer for a response that clients split into lines. It escapes U+0085, U+2028 and U+2029, at which
+   * Python's {@code splitlines} also ends a line. Valid JSON has these characters only in strings. Every appended range
+   * must consist of whole characters.
+   */
+  static JsonBytes forLines(int expected, @Nullable OutputStream stream) {
+    return new JsonBytes(expected, stream, true);
   }
 
   private static byte[] chunk(int wanted) {
@@ -60,21 +80,36 @@ public final class JsonBytes {
     return constant.getBytes(StandardCharsets.US_ASCII);
   }
 
-  /** Appends bytes that are already JSON, without escaping them. */
+  /** Appends bytes that are already JSON. Only a buffer {@link #forLines} changes them. */
   public JsonBytes raw(byte[] json) {
     return raw(json, 0, json.length);
   }
 
   public JsonBytes raw(byte[] json, int from, int to) {
+    return escapesLineBreaks ? copyEscapingLineBreaks(json, from, to) : copy(json, from, to);
+  }
+
+  private JsonBytes copyEscapingLineBreaks(byte[] json, int from, int to) {
+    int plainFrom = from;
+    for (int at = unicodeLineBreak(json, from, to); at < to; at = unicodeLineBreak(json, plainFrom, to)) {
+      boolean isNextLine = json[at] == (byte) 0xc2;
+      byte[] escape = isNextLine ? NEXT_LINE : json[at + 2] == (byte) 0xa8 ? LINE_SEPARATOR : PARAGRAPH_SEPARATOR;
+      copy(json, plainFrom, at).copy(escape, 0, escape.length);
+      plainFrom = at + (isNextLine ? 2 : 3);
+    }
+    return copy(json, plainFrom, to);
+  }
+
+  private JsonBytes copy(byte[] json, int from, int to) {
     if (to - from > bytes.length - length) {
-      return rawInChunks(json, from, to);
+      return copyInChunks(json, from, to);
     }
     System.arraycopy(json, from, bytes, length, to - from);
     length += to - from;
     return this;
   }
 
-  private JsonBytes rawInChunks(byte[] json, int from, int to) {
+  private JsonBytes copyInChunks(byte[] json, int from, int to) {
     int at = from;
     while (at < to) {
       int part = Math.min(to - at, ensureSpace());

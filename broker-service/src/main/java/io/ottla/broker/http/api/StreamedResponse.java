@@ -29,7 +29,7 @@ public final class StreamedResponse implements ClientTransport {
 
   /** Sets the headers of a stream. For a HEAD request, also sends them and returns false, because no body follows. */
   public boolean prepare(HttpServletRequest request, HttpServletResponse response) throws IOException {
-    response.setContentType(type.mediaType());
+    response.setContentType(type.contentType());
     response.setHeader("X-Accel-Buffering", "no");
     if (request.getMethod().equals("HEAD")) {
       response.flushBuffer();

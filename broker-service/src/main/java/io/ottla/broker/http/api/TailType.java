@@ -34,6 +34,11 @@ public enum TailType {
     return mediaType;
   }
 
+  /** Returns the response's {@code Content-Type}. Without a charset, some clients decode these types as Latin-1. */
+  public String contentType() {
+    return mediaType + ";charset=utf-8";
+  }
+
   /** Returns the type of the tail that a request opens, or null if it opens none. It needs no prior routing. */
   static @Nullable TailType requestedBy(HttpServletRequest request) {
     if (!request.getMethod().equals("GET")) {

@@ -142,14 +142,16 @@ public final class ControllerClient implements ControllerCalls, AutoCloseable {
 
   @Override
   public RegisterBrokerResponse register(RegisterBrokerRequest request) {
-    return callNamingFailures(new Call<>("/cluster/v1/brokers/register", request, RegisterBrokerResponse.class, REGISTER_TIMEOUT,
-        attemptTimeout.multipliedBy(2), true));
+    return callNamingFailures(
+        new Call<>("/cluster/v1/brokers/register", request, RegisterBrokerResponse.class, REGISTER_TIMEOUT,
+            attemptTimeout.multipliedBy(2), true));
   }
 
   @Override
   public HeartbeatResponse heartbeat(HeartbeatRequest request) {
-    HeartbeatResponse response = callNamingFailures(new Call<>("/cluster/v1/brokers/heartbeat", request, HeartbeatResponse.class,
-        attemptTimeout, attemptTimeout.dividedBy(2), true));
+    HeartbeatResponse response =
+        callNamingFailures(new Call<>("/cluster/v1/brokers/heartbeat", request, HeartbeatResponse.class,
+            attemptTimeout, attemptTimeout.dividedBy(2), true));
     active.termSeen(response.term());
     return response;
   }

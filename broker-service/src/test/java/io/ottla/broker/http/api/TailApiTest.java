@@ -4,6 +4,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import com.fasterxml.jackson.databind.ObjectMapper;
 import io.ottla.broker.group.GroupCall;
 import io.ottla.broker.group.core.GroupSettings;
 import io.ottla.common.config.Dialect;
@@ -76,7 +77,7 @@ class TailApiTest {
     store("1");
     try (OpenTail tail = OpenTail.sse(PARTITION + "?max_records=2&offset=earliest&format=json")) {
       assertThat(List.of(tail.header("Content-Type"), tail.header("Cache-Control"), tail.header("X-Accel-Buffering"),
-          tail.header("Topic-Id"))).containsExactly(TailType.SSE, "no-store", "no", ID.toString());
+          tail.header("Topic-Id"))).containsExactly("text/event-stream;charset=utf-8", "no-store", "no", ID.toString());
       assertThat(tail.event()).isEqualTo("retry: 1000");
       assertThat(tail.event()).isEqualTo("event: position\nid: 0@" + ID + "\ndata: {\"caught_up\":false}");
       assertThat(tail.event()).isEqualTo("id: 1@" + ID + "\ndata: " + record(0, "1"));
@@ -93,6 +94,33 @@ class TailApiTest {
     assertThat(OpenTail.ndjson(TOPIC + "?offset=earliest&follow=false&format=auto").rest()).containsExactly(
         record(0, "{\"a\":5}"), record(1, "{ \"a\": 6}"), record(2, "\"null\\n\",\"value_encoding\":\"text\""),
         record(3, "\" \",\"value_encoding\":\"text\""));
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"auto", "json", "text"})
+  void unicodeLineBreaksAreEscapedAlsoAcrossBuffers(String format) throws Exception {
+    // The neighbors share bytes with the line breaks, and stay as they are.
+    String value = "\"" + "\u0085\u2028\u2029 Å✅\u2027\u202a\u00a8x".repeat(5_000) + "\"";
+    store(value);
+    String url = TOPIC + "?offset=earliest&follow=false&format=" + format;
+    String line = OpenTail.ndjson(url).rest().getFirst();
+
+    assertThat(line).doesNotContainPattern("\\R").contains("\\u0085\\u2028\\u2029 Å✅\u2027\u202a\u00a8x");
+    assertThat(new ObjectMapper().readTree(line).path("value").asText())
+        .isEqualTo(format.equals("text") ? value : value.substring(1, value.length() - 1));
+    assertThat(OpenTail.sse(url).rest()).contains("data: " + line);
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"\"a\u2028b\"", "{\"id\":\"a\u2028b\"}", "[\"\u0085\"]", "{\"id\":\"a\\u2028b\"}", "a\u2029"})
+  void aKeyWithAUnicodeLineBreakKeepsItsBytesWhenItIsProducedAgain(String key) throws Exception {
+    cluster.log.add(new Record(0, 10, key.getBytes(UTF_8), "1".getBytes(UTF_8), List.of()));
+    String line = OpenTail.ndjson(TOPIC + "?offset=earliest&follow=false").rest().getFirst();
+    assertThat(line).doesNotContainPattern("\\R");
+
+    assertThat(ApiServer.post("/topics/one", "application/json", "{\"records\":[" + line + "]}").statusCode())
+        .isEqualTo(200);
+    assertThat(cluster.log).hasSize(2).last().extracting(Record::key).isEqualTo(key.getBytes(UTF_8));
   }
 
   @Test
@@ -133,10 +161,11 @@ class TailApiTest {
 
   @ParameterizedTest
   @CsvSource(delimiter = '|', textBlock = """
-      text/event-stream                                                  | text/event-stream
-      Application/X-NDJSON                                               | application/x-ndjson
-      text/event-stream, */*;q=0.9                                       | text/event-stream
-      text/event-stream;q=0.5, application/x-ndjson;q=0.6                | application/x-ndjson
+      text/event-stream                                                  | text/event-stream;charset=utf-8
+      Application/X-NDJSON                                               | application/x-ndjson;charset=utf-8
+      text/plain;format=ndjson                                           | text/plain;format=ndjson;charset=utf-8
+      text/event-stream, */*;q=0.9                                       | text/event-stream;charset=utf-8
+      text/event-stream;q=0.5, application/x-ndjson;q=0.6                | application/x-ndjson;charset=utf-8
       text/event-stream, */*                                             | application/vnd.kafka.binary.v2+json
       application/x-ndjson, application/json                             | application/vnd.kafka.binary.v2+json
       text/event-stream;q=0.5, application/vnd.kafka.json.v2+json;q=0.5  | application/vnd.kafka.json.v2+json""")

@@ -28,6 +28,18 @@ public final class ByteScan {
     return at;
   }
 
+  /** Returns the index of the first U+0085, U+2028 or U+2029 in UTF-8. These are the line breaks outside ASCII. */
+  public static int unicodeLineBreak(byte[] utf8, int from, int to) {
+    for (int at = nonAscii(utf8, from, to); at < to - 1; at = nonAscii(utf8, at + 1, to)) {
+      boolean isNextLine = utf8[at] == (byte) 0xc2 && utf8[at + 1] == (byte) 0x85;
+      if (isNextLine || (utf8[at] == (byte) 0xe2 && at < to - 2 && utf8[at + 1] == (byte) 0x80
+          && (utf8[at + 2] == (byte) 0xa8 || utf8[at + 2] == (byte) 0xa9))) {
+        return at;
+      }
+    }
+    return to;
+  }
+
   /** Returns the index of the first zero byte. */
   public static int zero(byte[] bytes, int from, int to) {
     return firstBelow(bytes, from, to, 1);

@@ -9,6 +9,7 @@ import io.ottla.broker.records.fetch.StoredJson;
 import io.ottla.common.record.Header;
 import io.ottla.common.record.PackedRecords;
 import io.ottla.formats.json.StoredAs;
+import io.ottla.formats.text.ByteScan;
 import io.ottla.formats.text.Utf8;
 import java.io.OutputStream;
 import java.nio.charset.StandardCharsets;
@@ -235,13 +236,22 @@ public final class PartitionJson {
       case TEXT -> out.string(bytes, at, end);
       case BINARY -> out.base64(bytes, at, end);
       case AUTO, AVRO, PROTOBUF, JSONSCHEMA -> {
-        switch (forms[field]) {
+        switch (oneLine && field % 2 == 0 ? keyFormInLine(forms[field], bytes, at, end) : forms[field]) {
           case JSON -> json(out, bytes, at, end, oneLine);
           case TEXT -> out.string(bytes, at, end).raw(encodingName).string(StoredAs.TEXT.encoding());
           case BASE64 -> out.base64(bytes, at, end).raw(encodingName).string(StoredAs.BASE64.encoding());
         }
       }
     }
+  }
+
+  /**
+   * A line escapes Unicode line breaks. A produce request keeps the escapes in an object or an array, which would then
+   * be another key, so such a key is written as text. A string key is canonicalized, which restores its bytes.
+   */
+  private static StoredAs keyFormInLine(StoredAs form, byte[] bytes, int at, int end) {
+    return form == StoredAs.JSON && bytes[at] != '"' && ByteScan.unicodeLineBreak(bytes, at, end) < end ? StoredAs.TEXT
+        : form;
   }
 
   /** Copies stored JSON. A line break in valid JSON is always white space between tokens, so it can be dropped. */
