@@ -178,11 +178,13 @@ class MirrorsCommandTest {
   void aTopicsDescriptionShowsItsPartitions() {
     answer(M, ok(mirror()));
     answer(M + "/topics/a", ok("""
-        {'topic':'a','state':'mirroring','partitions':[
+        {'topic':'a','state':'mirroring','open_transactions':[{'partition':0,'offset':5000000000}],'partitions':[
          {'partition':0,'end_offset':5000000000,'source_end_offset':5000000002,'lag':2,'promoted_offset':null},
          {'partition':1,'end_offset':null,'source_end_offset':null,'lag':null,'error':'denied'}]}"""));
     assertThat(run(ExitCode.OK, "describe m --topic a").out()).containsPattern("0 +5000000000 +5000000002 +2 +-")
-        .containsPattern("1 +- +- +- +-").contains("error: partition 1: denied");
+        .containsPattern("1 +- +- +- +-")
+        .contains("error: partition 1: denied",
+            "partition 0: a transaction is open in the source at offset 5000000000");
     assertThat(run(ExitCode.OK, "describe m --topic a --json").out()).startsWith("{\"topic\":\"a\"");
   }
 
@@ -205,6 +207,21 @@ class MirrorsCommandTest {
         ok(caughtUp.replace("'error':null", "'error':'denied'")), ok(caughtUp));
     assertThat(run(ExitCode.OK, "describe m --watch --interval 1ms").err()).contains("warning: mirror m: denied");
     SERVER.verify(3, getRequestedFor(urlEqualTo(M)));
+  }
+
+  @Test
+  void aWatchEndsAtTheLastStableOffsetOnceThatHasAdvancedInEveryPartition() {
+    answerInTurn(M, inTransactions(0, 10, 20), inTransactions(0, 12, 20), inTransactions(3, 14, 22),
+        inTransactions(0, 16, 22));
+    assertThat(run(ExitCode.OK, "describe m --watch --interval 1ms").err()).containsOnlyOnce("topic a: waits");
+    SERVER.verify(4, getRequestedFor(urlEqualTo(M)));
+  }
+
+  private static ResponseDefinitionBuilder inTransactions(long stableLag, long first, long second) {
+    return ok(mirror("""
+        {'topic':'a','state':'mirroring','lag':9,'stable_lag':%d,'lag_ms':60000,'warnings':['waits'],
+         'open_transactions':[{'partition':0,'offset':%d},{'partition':1,'offset':%d}]}"""
+        .formatted(stableLag, first, second)));
   }
 
   @Test

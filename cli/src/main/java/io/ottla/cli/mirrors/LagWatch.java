@@ -10,13 +10,15 @@ import io.ottla.cli.terminal.Console;
 import io.ottla.cli.terminal.ExitCode;
 import io.ottla.cli.terminal.Progress;
 import java.time.Duration;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.OptionalLong;
 import java.util.Set;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
-/** Polls a mirror and shows its progress until its lag is 0. Not thread-safe. */
+/** Polls a mirror and shows its progress until it has caught up. Not thread-safe. */
 final class LagWatch {
   private static final long MAX_READING_AGE_MS = 5_000;
 
@@ -26,6 +28,9 @@ final class LagWatch {
   private final @Nullable String topic;
   private final Progress progress;
   private final CatchUp catchUp = new CatchUp();
+  /** The first offsets at which the watch has seen an open transaction, by topic and partition. */
+  private final Map<String, Long> firstTransactions = new HashMap<>();
+  private final Map<String, JsonNode> reportedWarnings = new HashMap<>();
   private Set<String> measured = Set.of();
   private String reportedError = "";
 
@@ -38,7 +43,7 @@ final class LagWatch {
     this.progress = new Progress(console);
   }
 
-  /** Returns the first description without a lag. Fails if the lag cannot reach 0 without the operator. */
+  /** Returns the first description that has caught up. Fails if the mirror cannot catch up without the operator. */
   JsonNode await(Duration interval, Duration retryFor) throws InterruptedException {
     try {
       for (JsonNode mirror = mirrors.describe(name);; mirror = Retries.read(retryFor, () -> mirrors.describe(name))) {
@@ -46,12 +51,14 @@ final class LagWatch {
             .filter(one -> topic == null || one.path("topic").asText().equals(topic)).toList();
         requireProgress(mirror, watched);
         List<JsonNode> mirroring = inState(watched, Mirrors.MIRRORING);
-        OptionalLong lag = MirrorReport.lag(mirroring);
-        if (!watched.isEmpty() && lag.isPresent() && lag.getAsLong() == 0 && isCurrent(mirror, mirroring)) {
+        List<JsonNode> behind = mirroring.stream().filter(one -> !hasCaughtUp(one)).toList();
+        if (!watched.isEmpty() && behind.isEmpty()
+            && (topic != null || mirroring.isEmpty() || !mirror.hasNonNull("error"))) {
           return mirror;
         }
         reportError(mirror);
-        String line = watched.isEmpty() ? "waiting for the mirror to find a selected topic" : line(mirroring, lag);
+        behind.forEach(this::reportWarnings);
+        String line = watched.isEmpty() ? "waiting for the mirror to find a selected topic" : line(mirroring, behind);
         progress.update(() -> line);
         Thread.sleep(interval);
       }
@@ -60,14 +67,19 @@ final class LagWatch {
     }
   }
 
-  /** During an outage, the lag stays 0 because it refers to the last reading of the source. */
-  private boolean isCurrent(JsonNode mirror, List<JsonNode> mirroring) {
-    return (topic != null || mirroring.isEmpty() || !mirror.hasNonNull("error"))
-        && mirroring.stream().allMatch(LagWatch::hasRecentReading);
-  }
-
-  private static boolean hasRecentReading(JsonNode topic) {
-    return topic.path("lag_ms").asLong() <= MAX_READING_AGE_MS;
+  /** A partition in which some transaction is always open never has the lag 0. */
+  private boolean hasCaughtUp(JsonNode described) {
+    boolean advances = true;
+    for (JsonNode open : described.path("open_transactions")) {
+      long offset = open.path("offset").asLong();
+      advances &= offset > firstTransactions
+          .computeIfAbsent(described.path("topic").asText() + ":" + open.path("partition"), _ -> offset);
+    }
+    if (!described.path("open_transactions").isEmpty()) {
+      return advances && described.path("stable_lag").asLong(1) <= 0;
+    }
+    // During an outage, the lag stays 0 because it refers to the last reading of the source.
+    return described.path("lag").asLong(1) <= 0 && described.path("lag_ms").asLong() <= MAX_READING_AGE_MS;
   }
 
   private void requireProgress(JsonNode mirror, List<JsonNode> watched) {
@@ -106,14 +118,22 @@ final class LagWatch {
     reportedError = error;
   }
 
-  private String line(List<JsonNode> mirroring, OptionalLong lag) {
+  private void reportWarnings(JsonNode described) {
+    JsonNode warnings = described.path("warnings");
+    if (!warnings.isEmpty() && !warnings.equals(reportedWarnings.put(described.path("topic").asText(), warnings))) {
+      progress.clear();
+      warnings.forEach(one -> console.printErr("warning: topic " + text(described.path("topic")) + ": " + text(one)));
+    }
+  }
+
+  private String line(List<JsonNode> mirroring, List<JsonNode> behind) {
+    OptionalLong lag = MirrorReport.lag(mirroring);
     Set<String> names = mirroring.stream().map(one -> one.path("topic").asText()).collect(Collectors.toSet());
     if (!names.equals(measured)) {
       catchUp.reset();
       measured = names;
     }
-    long done = mirroring.stream().filter(one -> one.path("lag").asLong(1) <= 0 && hasRecentReading(one)).count();
-    return done + " of " + console.count(mirroring.size(), "topic") + " caught up; "
+    return (mirroring.size() - behind.size()) + " of " + console.count(mirroring.size(), "topic") + " caught up; "
         + (lag.isPresent() ? catchUp.add(Progress.nowMs(), lag.getAsLong()) : "the lag is unknown");
   }
 }

@@ -118,6 +118,8 @@ final class MirrorReport {
         text(one.path("source_end_offset")), text(one.path("lag")), text(one.path("promoted_offset"))));
     console.print("");
     table.printTo(console);
+    topic.path("open_transactions").forEach(open -> console.print("partition " + text(open.path("partition"))
+        + ": a transaction is open in the source at offset " + text(open.path("offset"))));
     partitions.forEach(one -> error("partition " + text(one.path("partition")), one));
   }
 

@@ -128,15 +128,16 @@ public final class MirrorsCommand extends CommandGroup {
   @Command(name = "describe", description = "Show a mirror's settings, and the state and lag of its topics.",
       footer = {"", "Examples:", "  ottla mirrors describe move", "  ottla mirrors describe move --topic orders",
           "  ottla mirrors describe move --watch", "",
-          "With --watch, the exit code is 4 if the lag cannot reach 0, because the mirror is paused, a topic has "
-              + "failed, or no topic is copied."})
+          "A topic has caught up when its lag is 0, or when it waits only for open transactions and these keep "
+              + "ending. With --watch, the exit code is 4 if the mirror cannot catch up, because it is paused, a "
+              + "topic has failed, or no topic is copied."})
   static final class Describe extends MirrorCommand {
     private static final Duration INTERVAL = Duration.ofSeconds(1);
 
     @Option(names = "--topic", paramLabel = "TOPIC", description = "Show the partitions of this topic.")
     private @Nullable String topic;
     @Option(names = "--watch",
-        description = "Show the progress and the estimated time to catch up, and wait until the lag is 0.")
+        description = "Show the progress and the estimated time left, and wait until the topics have caught up.")
     private boolean watch;
     @Option(names = "--interval", paramLabel = "DURATION", converter = Durations.class,
         description = "How often --watch reads the lag. Default: 1s.")

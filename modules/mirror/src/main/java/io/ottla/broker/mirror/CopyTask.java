@@ -157,7 +157,8 @@ final class CopyTask implements CopiedTopic {
     return new BrokerStatus.Partition(topic.topicId(), leader.replica().id().partition(), leader.epoch(),
         known(end.orElse(CopyProgress.UNKNOWN)), known(progress.sourceEnd()), lagMs(), known(progress.caughtUpAtMs()),
         progress.checkedAtMs() < 0 ? null : services.view().recordTimeMs() - progress.checkedAtMs(),
-        progress.diverged(), progress.diverged() ? "The local log has diverged from the source." : error, null);
+        progress.diverged(), progress.diverged() ? "The local log has diverged from the source." : error, null,
+        known(progress.sourceStableEnd()), known(progress.emptyFrom()));
   }
 
   private static @Nullable Long known(long value) {

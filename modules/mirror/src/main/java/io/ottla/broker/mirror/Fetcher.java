@@ -137,10 +137,12 @@ final class Fetcher {
     }
     try (response; HeldMemory held = services.memory().open(MemoryUse.REPLICATION)) {
       Expansion expansion = MirrorServices.expansion(held);
+      Set<SourceMetadata.Partition> first = response.beforeAnyBatch(offsets.sequencedKeySet());
       ready.forEach((task, offset) -> attempt(task, () -> {
         if (!task.continuesOn(response.connection())) {
           release(task);
-        } else if (response.has(task.route()) && !apply(task, offset, response.of(task.route()), expansion)) {
+        } else if (response.has(task.route())
+            && !apply(task, offset, response.of(task.route()), first.contains(task.route()), expansion)) {
           outOfRange.put(task, offset);
         }
       }));
@@ -151,7 +153,7 @@ final class Fetcher {
   }
 
   /** Returns false if the offset is out of range. */
-  private boolean apply(CopyTask task, long offset, @Nullable Fetched fetched, Expansion expansion) {
+  private boolean apply(CopyTask task, long offset, @Nullable Fetched fetched, boolean hadSpace, Expansion expansion) {
     if (fetched == null) {
       return false;
     }
@@ -162,10 +164,12 @@ final class Fetcher {
     }
     boolean atEnd = task.copy().isCopying();
     task.copy().onFetched(offset, fetched, services.view().recordTimeMs(), expansion);
-    task.succeeded(atEnd);
     if (fetched.batches().hasRemaining()) {
       tasks.addLast(task);
+    } else if (hadSpace) {
+      task.copy().onEmptyResponse(offset, services.view().recordTimeMs());
     }
+    task.succeeded(atEnd);
     return true;
   }
 

@@ -115,7 +115,8 @@ final class RunningMirror implements AutoCloseable {
     return end.isEmpty() ? Optional.empty()
         : Optional
             .of(new BrokerStatus.Partition(topic.topicId(), number, epoch, end.getAsLong(), null, null, null, null,
-                false, null, replica.log().endOffsetForEpoch(topic.promotedEpochs().get(number) - 1).endOffset()));
+                false, null, replica.log().endOffsetForEpoch(topic.promotedEpochs().get(number) - 1).endOffset(),
+                null, null));
   }
 
   void promote(MirrorPeers.PromoteRequest request) {

@@ -11,12 +11,14 @@ import io.ottla.common.metadata.mirror.MirrorTopic;
 import io.swagger.v3.oas.annotations.media.Schema;
 import java.util.List;
 import java.util.Locale;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /** The response bodies of {@link MirrorsController}. */
 final class MirrorResources {
   private static final String TOPIC = """
-      {'topic':'orders','state':'mirroring','reason':null,'lag':12,'lag_ms':180,'stranded_offsets':null,
+      {'topic':'orders','state':'mirroring','reason':null,'lag':12,'stable_lag':0,'lag_ms':180,
+      'open_transactions':[{'partition':0,'offset':30}],'stranded_offsets':null,
       'may_lack_tombstones':false,'warnings':[]""";
   private static final String MIRROR = """
       {'name':'old','source':'old','topics':['orders','shop.*'],'exclude_topics':[],'groups':['*'],'exclude_groups':[],
@@ -55,7 +57,9 @@ final class MirrorResources {
       @Schema(description = "`mirroring`, `failed`, `conflict` or `promoted`.") String state,
       @Schema(description = "`diverged`, `source_deleted` or `source_recreated`.") @Nullable String reason,
       @Schema(description = "The sum of the partitions' lags, or null if one is unknown.") @Nullable Long lag,
+      @Schema(description = "The part of the lag that no open transaction holds back.") @Nullable Long stableLag,
       @Schema(description = "The longest time since a partition had all records of the source.") @Nullable Long lagMs,
+      @Schema(description = "The source's oldest one in each partition.") List<OpenTransaction> openTransactions,
       @Schema(description = "The offsets of a promoted topic that only the source has.") @Nullable Long strandedOffsets,
       boolean mayLackTombstones, List<String> warnings,
       @Schema(description = "Omitted in lists.") @JsonInclude(NON_NULL) @Nullable List<MirrorPartition> partitions) {
@@ -63,13 +67,21 @@ final class MirrorResources {
       MirrorTopic stored = topic.stored();
       MirrorTopic.Failure failure = stored == null ? null : stored.failure();
       return new MirrorTopicResource(topic.name(), stored == null ? "conflict" : nameOf(stored.state()),
-          failure == null ? null : nameOf(failure), topic.lag(), topic.lagMs(), topic.strandedOffsets(),
+          failure == null ? null : nameOf(failure), topic.lag(), topic.stableLag(), topic.lagMs(),
+          topic.partitions().stream().flatMap(OpenTransaction::of).toList(), topic.strandedOffsets(),
           stored != null && stored.mayLackTombstones(), topic.warnings(),
           withPartitions ? topic.partitions().stream().map(MirrorPartition::of).toList() : null);
     }
 
     private static String nameOf(Enum<?> value) {
       return value.name().toLowerCase(Locale.ROOT);
+    }
+  }
+
+  record OpenTransaction(int partition, @Schema(description = "The transaction's first offset.") long offset) {
+    static Stream<OpenTransaction> of(MirrorReport.Partition one) {
+      Long offset = one.openTransaction();
+      return offset == null ? Stream.empty() : Stream.of(new OpenTransaction(one.number(), offset));
     }
   }
 

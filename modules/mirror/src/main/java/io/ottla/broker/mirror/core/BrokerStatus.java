@@ -12,17 +12,41 @@ import org.jspecify.annotations.Nullable;
  * @param sync null unless the broker synchronizes the mirror
  */
 public record BrokerStatus(List<Partition> partitions, @Nullable Sync sync) {
+  private static final long RECENT_MS = 5_000;
+
   /**
    * @param endOffset the local high watermark, or null if it may be outdated
    * @param caughtUpAtMs see {@link CopyProgress}
    * @param checkedAgoMs the time since the source's last response, or null unless the overlap check has passed
+   * @param sourceStableOffset the source's last stable offset; null if it is unknown, or the broker runs 0.4.0
+   * @param emptyFrom see {@link CopyProgress}
    */
   public record Partition(UUID topicId, int partition, int leaderEpoch, @Nullable Long endOffset,
       @Nullable Long sourceEndOffset, @Nullable Long lagMs, @Nullable Long caughtUpAtMs, @Nullable Long checkedAgoMs,
-      boolean diverged, @Nullable String error, @Nullable Long promotedOffset) {
+      boolean diverged, @Nullable String error, @Nullable Long promotedOffset, @Nullable Long sourceStableOffset,
+      @Nullable Long emptyFrom) {
     /** Returns the difference of the high watermarks, or null if it is unknown. */
     public @Nullable Long lag() {
       return endOffset == null || sourceEndOffset == null ? null : Math.max(0, sourceEndOffset - endOffset);
+    }
+
+    /** Returns the lag behind the source's last stable offset, or null unless the source has responded recently. */
+    public @Nullable Long stableLag() {
+      return endOffset == null || sourceStableOffset == null || checkedAgoMs == null || checkedAgoMs > RECENT_MS ? null
+          : Math.max(0, sourceStableOffset - endOffset);
+    }
+
+    /** Returns the first offset of the source's oldest open transaction, or null if none is known. */
+    public @Nullable Long openTransaction() {
+      return sourceStableOffset != null && sourceEndOffset != null && sourceStableOffset < sourceEndOffset
+          ? sourceStableOffset
+          : null;
+    }
+
+    /** Returns whether the partition has all records below an open transaction. */
+    public boolean awaitsTransaction() {
+      Long open = openTransaction();
+      return open != null && endOffset != null && endOffset >= open;
     }
   }
 

@@ -16,18 +16,21 @@ import org.jspecify.annotations.Nullable;
 /** The description of a mirror for an operator. A null value is unknown or does not apply. */
 public record MirrorReport(Mirror mirror, @Nullable String error, List<BrokerStatus.SkippedGroup> skippedGroups,
     List<Topic> topics) {
+  /** Most transactions end sooner, and need no warning. */
+  private static final long LONG_TRANSACTION_MS = 5_000;
+
   /** @param stored null for a conflict */
-  public record Topic(String name, @Nullable MirrorTopic stored, @Nullable Long lag, @Nullable Long lagMs,
-      @Nullable Long strandedOffsets, List<String> warnings, List<Partition> partitions) {}
+  public record Topic(String name, @Nullable MirrorTopic stored, @Nullable Long lag, @Nullable Long stableLag,
+      @Nullable Long lagMs, @Nullable Long strandedOffsets, List<String> warnings, List<Partition> partitions) {}
 
   public record Partition(int number, @Nullable Long endOffset, @Nullable Long sourceEndOffset, @Nullable Long lag,
-      @Nullable Long promotedOffset, @Nullable String error) {}
+      @Nullable Long openTransaction, @Nullable Long promotedOffset, @Nullable String error) {}
 
   public static MirrorReport of(MetadataImage image, Mirror mirror, MirrorStatus status) {
     BrokerStatus.Sync sync = Objects.requireNonNullElse(status.sync(), BrokerStatus.Sync.NONE);
     SortedMap<String, Topic> topics = new TreeMap<>();
     sync.conflicts().stream().filter(name -> mirror.selectsTopic(name) && image.topic(name).isPresent())
-        .forEach(name -> topics.put(name, new Topic(name, null, null, null, null, List.of(), List.of())));
+        .forEach(name -> topics.put(name, new Topic(name, null, null, null, null, null, List.of(), List.of())));
     image.mirrors().topicsOf(mirror.name()).forEach((name, topic) -> topics.put(name,
         topic.state() == MirrorTopic.State.PROMOTED ? promoted(topic, status, sync.sourceEnds().get(name))
             : mirrored(topic, TopicImage.partitionCount(image.topic(topic.topicId()).orElse(null)), status,
@@ -40,16 +43,40 @@ public record MirrorReport(Mirror mirror, @Nullable String error, List<BrokerSta
     List<Partition> partitions = new ArrayList<>();
     for (int number = 0; number < count; number++) {
       BrokerStatus.Partition one = status.partition(topic.topicId(), number);
-      partitions.add(one == null ? new Partition(number, null, null, null, null, SwitchRules.NO_LEADER)
-          : new Partition(number, one.endOffset(), one.sourceEndOffset(), one.lag(), null, one.error()));
+      partitions.add(one == null ? new Partition(number, null, null, null, null, null, SwitchRules.NO_LEADER)
+          : new Partition(number, one.endOffset(), one.sourceEndOffset(), one.lag(), one.openTransaction(), null,
+              one.error()));
     }
-    List<Long> lags = status.all(topic.topicId(), count, BrokerStatus.Partition::lag);
     List<Long> times = status.all(topic.topicId(), count, BrokerStatus.Partition::lagMs);
     List<String> all = new ArrayList<>(warnings);
-    partitions.stream().filter(one -> one.error() != null && topic.state() == MirrorTopic.State.MIRRORING).findFirst()
-        .ifPresent(one -> all.add("Partition " + one.number() + " is not copied. " + one.error()));
-    return new Topic(topic.topic(), topic, lags == null ? null : lags.stream().mapToLong(Long::longValue).sum(),
+    if (topic.state() == MirrorTopic.State.MIRRORING) {
+      partitions.stream().filter(one -> one.error() != null).findFirst()
+          .ifPresent(one -> all.add("Partition " + one.number() + " is not copied. " + one.error()));
+      IntStream.range(0, count).mapToObj(number -> stall(status.partition(topic.topicId(), number)))
+          .filter(Objects::nonNull).findFirst().ifPresent(all::add);
+    }
+    return new Topic(topic.topic(), topic, sum(status.all(topic.topicId(), count, BrokerStatus.Partition::lag)),
+        sum(status.all(topic.topicId(), count, BrokerStatus.Partition::stableLag)),
         times == null ? null : Collections.max(times), null, all, partitions);
+  }
+
+  /** Returns why a partition without an error stays behind its source, or null. */
+  static @Nullable String stall(BrokerStatus.@Nullable Partition one) {
+    if (one == null) {
+      return null;
+    }
+    if (one.emptyFrom() != null) {
+      return "Partition " + one.partition() + " gets no records from offset " + one.emptyFrom() + " on, although the "
+          + "source ends at " + one.sourceEndOffset() + ". The source has compacted them, or cannot read them.";
+    }
+    return one.awaitsTransaction() && Objects.requireNonNullElse(one.lagMs(), 0L) > LONG_TRANSACTION_MS
+        ? "Partition " + one.partition() + " waits for a transaction that is open in the source at offset "
+            + one.openTransaction() + "."
+        : null;
+  }
+
+  private static @Nullable Long sum(@Nullable List<Long> values) {
+    return values == null ? null : values.stream().mapToLong(Long::longValue).sum();
   }
 
   private static Topic promoted(MirrorTopic topic, MirrorStatus status, @Nullable List<Long> sourceEnds) {
@@ -61,10 +88,10 @@ public record MirrorReport(Mirror mirror, @Nullable String error, List<BrokerSta
     for (int number = 0; number < count; number++) {
       BrokerStatus.Partition one = status.partition(topic.topicId(), number);
       partitions.add(new Partition(number, one == null ? null : one.endOffset(),
-          sourceEnds == null || number >= sourceEnds.size() ? null : sourceEnds.get(number), null,
+          sourceEnds == null || number >= sourceEnds.size() ? null : sourceEnds.get(number), null, null,
           offsets == null ? null : offsets.get(number), null));
     }
-    return new Topic(topic.topic(), topic, null, null,
+    return new Topic(topic.topic(), topic, null, null, null,
         offsets == null || sourceEnds == null ? null : stranded(offsets, sourceEnds), List.of(), partitions);
   }
 

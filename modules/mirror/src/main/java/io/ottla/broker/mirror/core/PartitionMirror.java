@@ -13,11 +13,13 @@ import org.jspecify.annotations.Nullable;
  * the copy compares the last local records with the source before it appends or deletes anything, and again after
  * every interruption. The caller fetches at {@link #nextOffset}, and passes on the result.
  *
- * <p>One thread at a time may use an instance. Any thread may call {@link #progress}.
+ * <p>One thread at a time may use an instance. Any thread may call {@link #progress} and {@link #acceptEmptyEnd}.
  */
 public class PartitionMirror {
   /** The result of {@link #nextOffset} while the copy waits for its followers or has diverged. */
   public static final long WAIT = -1;
+  /** How long the source must return nothing before an end without records is reported. */
+  public static final long EMPTY_MS = 5_000;
   /** Each placeholder of 2^31 offsets takes a segment, so a long range is skipped in steps. */
   private static final long MAX_SKIP = 8L << 31;
   private static final long MAX_LOG_START = 1L << 50;
@@ -33,6 +35,9 @@ public class PartitionMirror {
 
   private record Reading(long highWatermark, long atMs) {}
 
+  /** Consecutive empty responses for an offset below the last stable offset. */
+  private record EmptyEnd(long from, long to, long sinceMs, boolean isConfirmed) {}
+
   private final LocalLog log;
   private final CopiedTopic topic;
   private Phase phase = Phase.UNCHECKED;
@@ -40,13 +45,15 @@ public class PartitionMirror {
   private long committedEnd = UNKNOWN;
   private boolean hasRecords;
   private long sourceStart;
-  private long sourceStableEnd;
+  private long sourceStableEnd = UNKNOWN;
   private long sourceEnd = UNKNOWN;
   /** The oldest and the newest reading that the local log has not reached. */
   private @Nullable Reading oldest;
   private @Nullable Reading newest;
   private long checkedAtMs = UNKNOWN;
   private long caughtUpAtMs = UNKNOWN;
+  private @Nullable EmptyEnd emptyEnd;
+  private volatile long acceptedEnd = UNKNOWN;
   private volatile CopyProgress progress = CopyProgress.NONE;
 
   public PartitionMirror(LocalLog log, CopiedTopic topic) {
@@ -63,13 +70,19 @@ public class PartitionMirror {
     if (phase != Phase.DIVERGED) {
       phase = Phase.UNCHECKED;
       checkedAtMs = UNKNOWN;
+      sourceStableEnd = UNKNOWN;
+      emptyEnd = null;
       publish();
     }
   }
 
   /** Returns whether a fetch is likely to return immediately with work for this partition. */
   public final boolean isBehind() {
-    return phase == Phase.COPYING ? log.end() < sourceStableEnd : phase != Phase.DIVERGED;
+    return !hasEmptyEnd() && (phase == Phase.COPYING ? log.end() < sourceStableEnd : phase != Phase.DIVERGED);
+  }
+
+  private boolean hasEmptyEnd() {
+    return emptyEnd != null && emptyEnd.isConfirmed();
   }
 
   public final boolean isCopying() {
@@ -127,6 +140,11 @@ public class PartitionMirror {
    */
   public final void onFetched(long offset, Fetched fetched, long nowMs, Expansion expansion) {
     sourceEnd = fetched.highWatermark();
+    sourceStableEnd = fetched.stableEnd();
+    if (emptyEnd != null
+        && (fetched.batches().hasRemaining() || emptyEnd.from() != offset || emptyEnd.to() != sourceStableEnd)) {
+      emptyEnd = null;
+    }
     try {
       if (phase == Phase.PROBING_END) {
         phase = Phase.COMPARING;
@@ -136,6 +154,47 @@ public class PartitionMirror {
     } finally {
       publish();
     }
+  }
+
+  /**
+   * Follows {@link #onFetched} if the response was empty although it had space for a batch. Some brokers compact the
+   * last batches of a log away. A tiered source that cannot read its objects responds in the same way, so the copy
+   * skips such offsets only after {@link #acceptEmptyEnd}.
+   */
+  public final void onEmptyResponse(long offset, long nowMs) {
+    if (offset >= sourceStableEnd || (phase != Phase.COMPARING && phase != Phase.COPYING)) {
+      return;
+    }
+    long sinceMs = emptyEnd == null ? nowMs : emptyEnd.sinceMs();
+    boolean wasConfirmed = hasEmptyEnd();
+    emptyEnd = new EmptyEnd(offset, sourceStableEnd, sinceMs, wasConfirmed || nowMs - sinceMs >= EMPTY_MS);
+    if (emptyEnd.isConfirmed()) {
+      long end = log.end();
+      if (!wasConfirmed && hasRecords && end < sourceStableEnd) {
+        checkTombstones(nowMs);
+      }
+      if (end == sourceStableEnd) { // nothing is comparable, and nothing is skipped
+        phase = Phase.COPYING;
+        emptyEnd = null;
+      } else if (end < sourceStableEnd && isAccepted(sourceStableEnd)) {
+        CopyBatches gap = new CopyBatches(end, 0);
+        gap.hideTo(Math.min(sourceStableEnd, end + MAX_SKIP), 0); // some clients need a control record at the end
+        log.append(gap.finish());
+        phase = Phase.COPYING;
+        emptyEnd = null;
+      }
+    }
+    publish();
+  }
+
+  /** Lets the copy skip to an offset, if the source keeps returning nothing below it and has no later records. */
+  public final void acceptEmptyEnd(long stableEnd) {
+    acceptedEnd = stableEnd;
+  }
+
+  /** Tests override this method to inject a bug. */
+  boolean isAccepted(long stableEnd) {
+    return acceptedEnd == stableEnd;
   }
 
   /** Returns whether the overlap check has passed. */
@@ -167,7 +226,6 @@ public class PartitionMirror {
 
   private void copy(Fetched fetched, long nowMs, Expansion expansion) {
     sourceStart = Math.max(sourceStart, Math.min(fetched.logStart(), log.end()));
-    sourceStableEnd = fetched.stableEnd();
     if (fetched.batches().hasRemaining()) {
       StoredBatches stored = convert(fetched, log.end(), nowMs, expansion);
       stored.requireValidStart();
@@ -211,6 +269,8 @@ public class PartitionMirror {
     }
     long end = log.end();
     sourceEnd = highWatermark;
+    sourceStableEnd = UNKNOWN;
+    emptyEnd = null;
     if (offset < start && start <= end) {
       compareAt = Math.max(compareAt, start);
       phase = Phase.COMPARING;
@@ -238,6 +298,8 @@ public class PartitionMirror {
       caughtUpAtMs = oldest.atMs();
       oldest = newest;
     }
-    progress = new CopyProgress(sourceEnd, checkedAtMs, caughtUpAtMs, phase == Phase.DIVERGED);
+    progress = new CopyProgress(sourceEnd, sourceStableEnd,
+        emptyEnd != null && emptyEnd.isConfirmed() ? emptyEnd.from() : UNKNOWN, checkedAtMs, caughtUpAtMs,
+        phase == Phase.DIVERGED);
   }
 }

@@ -13,7 +13,9 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.SequencedCollection;
 import java.util.SequencedMap;
+import java.util.Set;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.Collectors;
@@ -61,6 +63,17 @@ public final class SourceLogs {
     /** Returns false if the source has left a partition out, as it does when it enforces a quota. */
     public boolean has(Partition partition) {
       return partitions.containsKey(nameOf(partition));
+    }
+
+    /**
+     * Returns the partitions that precede the first one with a batch. A source returns its first batch regardless of
+     * the size limits, so no limit has kept these partitions empty.
+     */
+    public Set<Partition> beforeAnyBatch(SequencedCollection<Partition> requested) {
+      return requested.stream().takeWhile(partition -> {
+        FetchResponseData.PartitionData data = partitions.get(nameOf(partition));
+        return data == null || FetchResponse.recordsSize(data) == 0;
+      }).collect(Collectors.toSet());
     }
 
     /** Returns a partition's result, or null if its offset is out of range. Throws for any other error. */

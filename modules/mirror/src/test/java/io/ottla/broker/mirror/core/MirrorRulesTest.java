@@ -81,7 +81,9 @@ class MirrorRulesTest {
 
   private static MirrorStatus status(long end, @Nullable Long checkedAgoMs) {
     return new MirrorStatus(Map.of(new TopicIdPartition(TOPIC.topicId(), 0),
-        new BrokerStatus.Partition(TOPIC.topicId(), 0, 0, end, end, 0L, 0L, checkedAgoMs, false, null, null)), null);
+        new BrokerStatus.Partition(TOPIC.topicId(), 0, 0, end, end, 0L, 0L, checkedAgoMs, false, null, null, end,
+            null)),
+        null);
   }
 
   @Test
@@ -108,6 +110,25 @@ class MirrorRulesTest {
     assertThat(SwitchRules.ofWrites(List.of(TOPIC), nine, nine, status(10, 0L))).hasSize(1);
     assertThat(SwitchRules.ofWrites(List.of(TOPIC), nine, Map.of("orders", List.of(9L, 0L)), status(9, 0L))).hasSize(1);
     assertThat(SwitchRules.ofWrites(List.of(TOPIC), Map.of(), nine, status(9, 0L))).hasSize(1);
+  }
+
+  private static BrokerStatus.Partition behind(long end, long lagMs, long checkedAgoMs, long stableEnd) {
+    return new BrokerStatus.Partition(TOPIC.topicId(), 0, 0, end, 508L, lagMs, 0L, checkedAgoMs, false, null, null,
+        stableEnd, null);
+  }
+
+  @Test
+  void aPartitionReportsALongTransactionOnceItHasAllEarlierRecords() {
+    assertThat(MirrorReport.stall(behind(7, 60_000, 0, 7))).contains("open in the source at offset 7");
+    assertThat(MirrorReport.stall(behind(7, 100, 0, 7))).isNull();
+    assertThat(MirrorReport.stall(behind(6, 60_000, 0, 7))).isNull();
+    assertThat(behind(6, 0, 0, 508).openTransaction()).isNull();
+  }
+
+  @Test
+  void theStableLagIsUnknownDuringAnOutage() {
+    assertThat(behind(6, 0, 0, 7).stableLag()).isEqualTo(1);
+    assertThat(behind(7, 0, 20_000, 7).stableLag()).isNull();
   }
 
   @Test

@@ -92,6 +92,62 @@ class PartitionMirrorTest {
     assertThat(next()).isEqualTo(PartitionMirror.WAIT);
   }
 
+  private void receiveNothing(long nowMs, long highWatermark) {
+    long offset = next();
+    receive(nowMs, highWatermark);
+    copy.onEmptyResponse(offset, nowMs);
+  }
+
+  @Test
+  void anOpenTransactionIsNoEmptyEnd() {
+    receive(1, 1, batch(0, "a=1"));
+    for (long nowMs : List.of(2L, 60_000L)) {
+      copy.onFetched(next(), new Fetched(Batches.join(), List.of(), 0, 1, 502), nowMs, EXPANSION);
+      copy.onEmptyResponse(1, nowMs);
+    }
+    assertThat(copy.progress()).isEqualTo(new CopyProgress(502, 1, CopyProgress.UNKNOWN, 60_000, 1, false));
+  }
+
+  @Test
+  void anEmptyEndIsReportedAndSkippedOnlyWhenThatEndIsAccepted() {
+    topic.tombstones = new CopiedTopic.Tombstones(60_000, 0);
+    receive(1, 2, batch(0, "a=1"));
+    receiveNothing(2, 2);
+    assertThat(copy.progress().emptyFrom()).isEqualTo(CopyProgress.UNKNOWN);
+    receiveNothing(2 + PartitionMirror.EMPTY_MS, 2);
+    assertThat(copy.progress().emptyFrom()).isEqualTo(1);
+
+    copy.acceptEmptyEnd(2);
+    receiveNothing(10_000, 3);
+    receiveNothing(20_000, 3);
+    assertThat(next()).as("the source has grown since the acceptance").isEqualTo(1);
+    copy.acceptEmptyEnd(3);
+    receiveNothing(100_000, 3);
+    assertThat(next()).isEqualTo(3);
+    assertThat(copy.progress().emptyFrom()).isEqualTo(CopyProgress.UNKNOWN);
+    assertThat(topic.lacksTombstones).as("the end was empty before a tombstone could expire").isFalse();
+  }
+
+  @Test
+  void anEmptyEndThatAppearsLateMayHaveHeldATombstone() {
+    topic.tombstones = new CopiedTopic.Tombstones(60_000, 0);
+    receive(1, 1, batch(0, "a=1"));
+    receiveNothing(100_000, 2);
+    receiveNothing(110_000, 2);
+    assertThat(topic.lacksTombstones).isTrue();
+  }
+
+  @Test
+  void theOverlapCheckEndsIfTheSourceHasRemovedTheLastLocalBatch() {
+    receive(1, 2, batch(0, "a=1"), batch(1, "a"));
+    copy.interrupt();
+    receiveNothing(2, 2);
+    assertThat(next()).isEqualTo(1);
+    receiveNothing(10_000, 2);
+    receiveNothing(10_001, 2);
+    assertThat(copy.progress().checkedAtMs()).isEqualTo(10_001);
+  }
+
   @Test
   void aVerificationReportsAGapOnlyIfNeitherSideCompacts() {
     receive(1, 3, batch(0, "a=1"), batch(2, "c=3"));
