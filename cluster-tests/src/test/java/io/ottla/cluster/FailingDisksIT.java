@@ -94,23 +94,20 @@ class FailingDisksIT {
   }
 
   @Test
-  void aFullDiskRefusesAppendsAndNothingElse() {
+  void aBrokerWithFullDisksGivesUpItsLeadershipsAndStaysReady() {
     String topic = topic("filling");
     Node victim = cluster.brokers().getFirst();
-    Set<Integer> led = ledBy(victim, topic);
-    assertThat(led).isNotEmpty();
+    assertThat(ledBy(victim, topic)).isNotEmpty();
 
     cluster.internal().storageFaults(victim, new StorageFaults(false, 0, 0, false, true));
     Waiting.until("others do without the one whose disk is full", RECOVERY, () -> {
       produce(topic, victim);
       return cluster.api(victim).describe(topic).partitions().stream()
-          .allMatch(one -> led.contains(one.number()) || !one.inSync().contains(victim.id()));
+          .allMatch(one -> !one.inSync().contains(victim.id()));
     });
-    Set<Integer> written = produce(topic, victim);
-    assertThat(written).doesNotContainAnyElementsOf(led);
-    assertThat(written).hasSize(PARTITIONS - led.size());
+    mustWrite(topic, victim);
     mustReadEverything(topic, victim);
-    assertThat(ledBy(victim, topic)).isEqualTo(led);
+    assertThat(cluster.internal().isReady(victim)).isTrue();
 
     cluster.internal().storageFaults(victim, StorageFaults.NONE);
     mustWrite(topic, victim);

@@ -55,6 +55,7 @@ public final class MetadataImage {
   private final MirrorImage mirrors;
   private final Map<InternalTopic, UUID> internalTopicIds = new EnumMap<>(InternalTopic.class);
   private final int avoidedBroker;
+  private final FullDirectories fullDirectories;
   private volatile @Nullable QueuesByTopic queuesByTopic;
 
   MetadataImage(long index, long term, TreePMap<Integer, BrokerRegistration> brokers,
@@ -80,6 +81,7 @@ public final class MetadataImage {
     this.avoidedBroker = Degradation.of(this)
         .filter(_ -> Boolean.parseBoolean(clusterSetting(DegradationConfigs.ENABLE))).map(Degradation::brokerId)
         .orElse(Integer.MIN_VALUE);
+    this.fullDirectories = new FullDirectories(this);
   }
 
   /** Returns the index of the last entry applied to this image, or 0 if there is none. */
@@ -110,6 +112,10 @@ public final class MetadataImage {
   /** Returns whether a broker has a {@link Degradation}, and the cluster is set to route around it. */
   public boolean isAvoided(int brokerId) {
     return brokerId == avoidedBroker;
+  }
+
+  public FullDirectories fullDirectories() {
+    return fullDirectories;
   }
 
   /** Returns whether a broker is being decommissioned, so it gets no new replicas and its replicas are reassigned. */

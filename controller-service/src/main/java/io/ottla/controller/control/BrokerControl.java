@@ -216,6 +216,11 @@ final class BrokerControl {
       return Decision.accept(fencing, new Acknowledged(fences(fencing), false, caughtUp), image.index())
           .because(Cause.of(Kind.BROKER_NOT_READY, broker.brokerId()));
     }
+    List<MetadataRecord> full = fullDirectories(image, command);
+    if (!full.isEmpty()) {
+      return Decision.accept(full, new Acknowledged(isFenced(committed, broker), false, caughtUp), image.index())
+          .because(Cause.of(Kind.DISK_SPACE, broker.brokerId()));
+    }
     boolean mayServe = broker.fenced() && !broker.inControlledShutdown() && caughtUp
         && sessions.isLive(command.brokerId(), arrivedMs)
         && (command.addressVerified() || !NewAddresses.needsVerification(image, broker));
@@ -318,6 +323,12 @@ final class BrokerControl {
       }
     }
     return changes.records();
+  }
+
+  /** A leader of release 0.4 would add a full replica to the ISR again after each removal. */
+  private static List<MetadataRecord> fullDirectories(MetadataImage image, HeartbeatCommand command) {
+    return image.level() < MetadataLevel.RELEASE_0_5 ? List.of()
+        : image.fullDirectories().recordsOf(command.brokerId(), command.fullDirectories());
   }
 
   private static boolean isFenced(MetadataImage committed, BrokerRegistration broker) {

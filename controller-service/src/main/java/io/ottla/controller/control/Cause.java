@@ -43,6 +43,8 @@ public record Cause(Kind kind, List<Integer> brokers, Map<TopicIdPartition, Stri
     /** The broker is much slower than the others. */
     BROKER_DEGRADED,
     BROKER_RECOVERED,
+    /** A log directory of the broker is full, or has space again. */
+    DISK_SPACE,
     ISR_CHANGE,
     /** A partition had no active leader, and one of its replicas has become electable. */
     REPLICA_ELECTABLE,

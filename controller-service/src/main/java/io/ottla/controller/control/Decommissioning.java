@@ -18,6 +18,7 @@ import io.ottla.common.wire.admin.UnregisterBrokerRequest;
 import io.ottla.common.wire.admin.UnregisterBrokerResponse;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
@@ -106,6 +107,7 @@ final class Decommissioning {
     List<MetadataRecord> records = new ArrayList<>();
     image.configs(ConfigResource.broker(broker.brokerId())).keySet()
         .forEach(key -> records.add(new ConfigRecord(ConfigResource.broker(broker.brokerId()), key, null)));
+    records.addAll(image.fullDirectories().recordsOf(broker.brokerId(), Map.of()));
     records.add(new UnregisterBroker(broker.brokerId(), broker.brokerEpoch()));
     return records;
   }

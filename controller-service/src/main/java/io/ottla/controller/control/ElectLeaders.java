@@ -219,6 +219,9 @@ final class ElectLeaders {
       return Optional.of("Broker " + preferred + ", the preferred leader, is not in service; start it, or reassign the "
           + "partition with another broker first.");
     }
+    if (image.fullDirectories().holds(preferred, state)) {
+      return Optional.of("Broker " + preferred + ", the preferred leader, has a full disk; free disk space and retry.");
+    }
     if (image.isAvoided(preferred)) {
       return Optional.of("Broker " + preferred + ", the preferred leader, is degraded; retry when it has recovered.");
     }

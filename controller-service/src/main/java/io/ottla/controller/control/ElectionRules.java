@@ -15,16 +15,16 @@ import java.util.function.IntPredicate;
  * @param configuredMinIsr the topic's min ISR, not capped at the number of replicas
  * @param lastKnownLeaderMayLead whether an unclean election of the last known leader is allowed
  * @param anyReplicaMayLead whether an unclean election of any replica is allowed
- * @param avoided matches a degraded broker, which leads only as a last resort
+ * @param avoided identifies the replicas that lead only as a last resort
  * @param comparesLogs whether the choice among several replicas needs a {@link LogSurvey}
  */
 record ElectionRules(IntPredicate active, IntPredicate unfenced, int configuredMinIsr, boolean lastKnownLeaderMayLead,
-    boolean anyReplicaMayLead, IntPredicate avoided, boolean comparesLogs) {
+    boolean anyReplicaMayLead, Avoidance avoided, boolean comparesLogs) {
 
   /** Returns the rules that result from the topic's effective settings and the current broker states. */
   static ElectionRules of(MetadataImage image, TopicImage topic) {
     ElectionRules rules = new ElectionRules(image::isActive, id -> isUnfenced(image, id), image.configuredMinIsr(topic),
-        lastKnownLeaderMayLead(image, topic), anyReplicaMayLead(image, topic), image::isAvoided, true);
+        lastKnownLeaderMayLead(image, topic), anyReplicaMayLead(image, topic), Avoidance.of(image), true);
     return rules.allowUnclean() && LostTiering.obstacle(image, topic).isPresent() ? rules.cleanOnly() : rules;
   }
 

@@ -4,6 +4,7 @@ import io.ottla.common.id.TopicIdPartition;
 import io.ottla.common.time.TimeInterval;
 import io.ottla.common.wire.broker.LatencyReport;
 import java.util.List;
+import java.util.Map;
 import java.util.UUID;
 import org.jspecify.annotations.Nullable;
 
@@ -19,22 +20,25 @@ import org.jspecify.annotations.Nullable;
  * @param clockMs the broker's wall-clock time, or null if the broker did not report it
  * @param latency the broker's measurements, or null
  * @param addressVerified whether this process has responded at its advertised internal address
+ * @param fullDirectories the paths of the full log directories by id
  */
 public record HeartbeatCommand(int brokerId, long brokerEpoch, long appliedMetadataIndex, boolean wantFence,
     boolean wantShutdown, List<UUID> offlineDirectoryIds, List<Lost> lostReplicas, List<Location> locations,
-    @Nullable Long clockMs, @Nullable LatencyReport latency, boolean addressVerified) {
+    @Nullable Long clockMs, @Nullable LatencyReport latency, boolean addressVerified,
+    Map<UUID, String> fullDirectories) {
   /** Creates a heartbeat without measurements, from a broker whose address is verified. */
   public HeartbeatCommand(int brokerId, long brokerEpoch, long appliedMetadataIndex, boolean wantFence,
       boolean wantShutdown, List<UUID> offlineDirectoryIds, List<Lost> lostReplicas, List<Location> locations,
       @Nullable Long clockMs) {
     this(brokerId, brokerEpoch, appliedMetadataIndex, wantFence, wantShutdown, offlineDirectoryIds, lostReplicas,
-        locations, clockMs, null, true);
+        locations, clockMs, null, true, Map.of());
   }
 
   public HeartbeatCommand {
     offlineDirectoryIds = List.copyOf(offlineDirectoryIds);
     lostReplicas = List.copyOf(lostReplicas);
     locations = List.copyOf(locations);
+    fullDirectories = Map.copyOf(fullDirectories);
   }
 
   /**

@@ -216,15 +216,34 @@ final class LeaderAndIsrUpdates {
       if (!state.isr().contains(brokerId) || state.leaderRecoveryState() != LeaderRecoveryState.RECOVERED) {
         return;
       }
-      List<Integer> active = state.isr().stream().filter(image::isActive).toList();
+      List<Integer> active = writable(image, state.isr(), state);
       // A leader that its followers cannot reach may already have removed them.
-      boolean yields = state.isr().size() == 1 && hasOtherActive(image, state.elr(), brokerId);
+      boolean yields = state.isr().size() == 1 && hasOtherActive(image, writable(image, state.elr(), state), brokerId);
       if (yields || Degradation.isDispensable(brokerId, active, state, rules.minIsr(state))) {
         updates.removeFromIsr(brokerId, Shutdown.CLEAN, topic, number, state, rules.cleanOnly());
       } else if (state.leader() == brokerId) {
         updates.elect(topic, number, state, rules.cleanOnly());
       }
     });
+  }
+
+  /**
+   * Removes a broker's replicas in full log directories from the ISRs that have min ISR members with space, and moves
+   * their leaderships. In the other partitions, no leader could commit a write, so they stay unchanged.
+   */
+  static void directoriesFull(MetadataImage image, int brokerId, BoundedEntry entry) {
+    LeaderAndIsrUpdates updates = new LeaderAndIsrUpdates(image, entry);
+    updates.scan(shares -> shares.of(brokerId).inSync() > 0, (topic, number, state, rules) -> {
+      if (state.isr().contains(brokerId) && image.fullDirectories().holds(brokerId, state)
+          && writable(image, state.isr(), state).size() >= rules.minIsr(state)) {
+        updates.removeFromIsr(brokerId, Shutdown.CLEAN, topic, number, state, rules.cleanOnly());
+      }
+    });
+  }
+
+  /** Returns the members that are active and have disk space. */
+  private static List<Integer> writable(MetadataImage image, List<Integer> members, PartitionState state) {
+    return image.fullDirectories().withSpace(members, state).stream().filter(image::isActive).toList();
   }
 
   private static boolean hasOtherActive(MetadataImage image, List<Integer> isr, int brokerId) {

@@ -91,7 +91,7 @@ final class LeaderElection {
   /** Chooses a leader from the ISR. A leader that is shutting down stays leader if no other member can take over. */
   private static int leaderFromIsr(PartitionState partition, int oldLeader, ElectionRules rules) {
     boolean oldLeaderInSync = oldLeader != PartitionState.NO_LEADER && partition.isr().contains(oldLeader);
-    if (oldLeaderInSync && rules.active().test(oldLeader) && !rules.avoided().test(oldLeader)) {
+    if (oldLeaderInSync && rules.active().test(oldLeader) && !rules.avoided().degraded().test(oldLeader)) {
       return oldLeader;
     }
     int first = firstActive(partition.isr(), partition, rules);
@@ -123,16 +123,18 @@ final class LeaderElection {
   }
 
   private static int firstActive(List<Integer> candidates, PartitionState partition, ElectionRules rules) {
-    int lastResort = PartitionState.NO_LEADER;
+    int best = PartitionState.NO_LEADER;
+    int bestRank = Integer.MAX_VALUE;
     for (int replica : partition.replicas()) {
       if (candidates.contains(replica) && rules.active().test(replica)) {
-        if (!rules.avoided().test(replica)) {
-          return replica;
+        int rank = rules.avoided().rank(replica, partition);
+        if (rank < bestRank) {
+          best = replica;
+          bestRank = rank;
         }
-        lastResort = replica;
       }
     }
-    return lastResort;
+    return best;
   }
 
   /** Makes a replica from the ELR the leader and only ISR member, and updates the ELR for that ISR change. */

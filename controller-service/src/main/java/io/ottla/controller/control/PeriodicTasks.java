@@ -183,19 +183,33 @@ final class PeriodicTasks {
     return unlessEmpty(due.records(), Kind.REPLICA_ELECTABLE);
   }
 
-  /** Returns the changes that route around a degraded broker. Each call rescans until none is left. */
+  /** Returns the changes that route around full disks and a degraded broker. Each call rescans until none is left. */
   private Optional<PeriodicChange> demotions(MetadataImage image) {
     if (!demotionsDue) {
       return Optional.empty();
     }
-    Optional<PeriodicChange> change =
-        Degradation.of(image).map(Degradation::brokerId).filter(image::isAvoided).flatMap(id -> {
-          BoundedEntry due = new BoundedEntry(maxEntryRecords);
-          LeaderAndIsrUpdates.brokerDegraded(image, id, due);
-          return PeriodicChange.unlessEmpty(due.records(), Cause.of(Kind.BROKER_DEGRADED, id));
-        });
+    Optional<PeriodicChange> change = fullDirectories(image).or(() -> degradedBroker(image));
     demotionsDue = change.isPresent();
     return change;
+  }
+
+  private Optional<PeriodicChange> fullDirectories(MetadataImage image) {
+    for (int id : image.fullDirectories().brokerIds()) {
+      BoundedEntry due = new BoundedEntry(maxEntryRecords);
+      LeaderAndIsrUpdates.directoriesFull(image, id, due);
+      if (!due.records().isEmpty()) {
+        return Optional.of(new PeriodicChange(due.records(), Cause.of(Kind.DISK_SPACE, id)));
+      }
+    }
+    return Optional.empty();
+  }
+
+  private Optional<PeriodicChange> degradedBroker(MetadataImage image) {
+    return Degradation.of(image).map(Degradation::brokerId).filter(image::isAvoided).flatMap(id -> {
+      BoundedEntry due = new BoundedEntry(maxEntryRecords);
+      LeaderAndIsrUpdates.brokerDegraded(image, id, due);
+      return PeriodicChange.unlessEmpty(due.records(), Cause.of(Kind.BROKER_DEGRADED, id));
+    });
   }
 
   private Optional<PeriodicChange> drain(MetadataImage image) {

@@ -127,10 +127,14 @@ final class PlanExecution {
       return true;
     }
 
-    /** Only a repair may change a partition that is under-replicated or already being reassigned. */
-    private static boolean isReady(PartitionState state, Step step) {
+    /**
+     * Only a repair may change a partition that is under-replicated or already being reassigned. A replica on a full
+     * disk does not count, because it may rejoin the ISR only after moves have freed space.
+     */
+    private boolean isReady(PartitionState state, Step step) {
       return state.hasLeader() && state.leaderRecoveryState() == LeaderRecoveryState.RECOVERED
-          && (step.repairs() || (!state.reassigning() && state.isr().size() == state.replicas().size()));
+          && (step.repairs() || (!state.reassigning()
+              && state.isr().containsAll(image.fullDirectories().withSpace(state.replicas(), state))));
     }
 
     /**

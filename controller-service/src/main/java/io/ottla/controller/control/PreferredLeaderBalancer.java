@@ -1,5 +1,6 @@
 package io.ottla.controller.control;
 
+import io.ottla.common.metadata.FullDirectories;
 import io.ottla.common.metadata.MetadataImage;
 import io.ottla.common.metadata.MetadataRecord;
 import io.ottla.common.metadata.MetadataRecord.PartitionChange;
@@ -47,7 +48,7 @@ final class PreferredLeaderBalancer {
     if (!due.isEmpty()) {
       for (TopicImage topic : image.topics()) {
         if (due.stream().anyMatch(broker -> topic.shares().of(broker).preferredElsewhere() > 0)) {
-          addMoves(moves, topic, due);
+          addMoves(moves, topic, due, image.fullDirectories());
         }
       }
     }
@@ -73,11 +74,13 @@ final class PreferredLeaderBalancer {
     return due;
   }
 
-  private static void addMoves(List<MetadataRecord> moves, TopicImage topic, Set<Integer> due) {
+  private static void addMoves(List<MetadataRecord> moves, TopicImage topic, Set<Integer> due,
+      FullDirectories full) {
     for (int number = 0; number < topic.partitions().size() && moves.size() < MAX_MOVES; number++) {
       PartitionState state = topic.partitions().get(number);
       int preferred = state.preferredLeader();
-      if (state.leader() != preferred && due.contains(preferred) && state.isr().contains(preferred)) {
+      if (state.leader() != preferred && due.contains(preferred) && state.isr().contains(preferred)
+          && !full.holds(preferred, state)) {
         moves.add(new PartitionChange(topic.id(), number, null, null, null, null, null, null, preferred, null, null));
       }
     }

@@ -1,6 +1,7 @@
 package io.ottla.controller.control;
 
 import io.ottla.common.metadata.BrokerRegistration;
+import io.ottla.common.metadata.FullDirectories;
 import io.ottla.common.metadata.MetadataImage;
 import io.ottla.common.metadata.TopicImage;
 import io.ottla.common.random.RandomSource;
@@ -76,9 +77,14 @@ final class ReplicaPlacer {
 
   private static Map<Integer, Candidate> candidates(MetadataImage image) {
     Map<Integer, Candidate> candidates = new TreeMap<>();
+    FullDirectories full = image.fullDirectories();
+    boolean anyHasSpace = image.brokers().values().stream()
+        .anyMatch(
+            broker -> broker.active() && mayTakeReplicas(image, broker) && !full.includesAllOf(broker.brokerId()));
     for (BrokerRegistration broker : image.brokers().values()) {
       if (mayTakeReplicas(image, broker)) {
-        candidates.put(broker.brokerId(), new Candidate(broker, image.isAvoided(broker.brokerId())));
+        boolean inactive = !broker.active() || (anyHasSpace && full.includesAllOf(broker.brokerId()));
+        candidates.put(broker.brokerId(), new Candidate(broker, inactive, image.isAvoided(broker.brokerId())));
       }
     }
     for (TopicImage topic : image.topics()) {
@@ -228,6 +234,7 @@ final class ReplicaPlacer {
     private final int id;
     private final long epoch;
     private final String rack;
+    /** Whether the broker is out of service, or lacks the disk space that another broker has. */
     private final boolean inactive;
     private final boolean degraded;
     private final Map<Integer, Integer> followedBy = new HashMap<>();
@@ -237,12 +244,12 @@ final class ReplicaPlacer {
     private int allLeaders;
     private int allReplicas;
 
-    private Candidate(BrokerRegistration broker, boolean degraded) {
+    private Candidate(BrokerRegistration broker, boolean inactive, boolean degraded) {
       this.degraded = degraded;
       this.id = broker.brokerId();
       this.epoch = broker.brokerEpoch();
       this.rack = Objects.requireNonNullElse(broker.rack(), "");
-      this.inactive = !broker.active();
+      this.inactive = inactive;
     }
   }
 }

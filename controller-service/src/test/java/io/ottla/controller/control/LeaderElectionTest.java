@@ -129,21 +129,21 @@ class LeaderElectionTest {
 
   @Test
   void aLeaderThatShutsDownKeepsLeadingOnlyWhenNobodyElseCan() {
-    ElectionRules alone = new ElectionRules(id -> false, id -> id == 1, 2, false, false, _ -> false, false);
+    ElectionRules alone = new ElectionRules(id -> false, id -> id == 1, 2, false, false, Avoidance.NONE, false);
     assertThat(LeaderElection.elect(led(1, List.of(1)), alone).state().leader()).isEqualTo(1);
 
-    ElectionRules other = new ElectionRules(id -> id == 3, id -> true, 2, false, false, _ -> false, false);
+    ElectionRules other = new ElectionRules(id -> id == 3, id -> true, 2, false, false, Avoidance.NONE, false);
     assertThat(LeaderElection.elect(led(1, List.of(1, 3)), other).state().leader()).isEqualTo(3);
   }
 
   private static ElectionRules rules(int minIsr, Integer... active) {
-    return new ElectionRules(List.of(active)::contains, List.of(active)::contains, minIsr, false, false, _ -> false,
+    return new ElectionRules(List.of(active)::contains, List.of(active)::contains, minIsr, false, false, Avoidance.NONE,
         false);
   }
 
   private static ElectionRules unclean(boolean lastKnownLeader, boolean anyReplica, Integer... active) {
     return new ElectionRules(List.of(active)::contains, List.of(active)::contains, 2, lastKnownLeader, anyReplica,
-        _ -> false, false);
+        Avoidance.NONE, false);
   }
 
   private static PartitionState led(int leader, List<Integer> isr) {

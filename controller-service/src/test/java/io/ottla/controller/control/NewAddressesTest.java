@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.ottla.common.metadata.Endpoint;
 import java.util.List;
+import java.util.Map;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
@@ -20,7 +21,8 @@ class NewAddressesTest {
 
   private boolean joins(int id, boolean verified) {
     cluster.run(cluster.control.heartbeat(new HeartbeatCommand(id, cluster.broker(id).brokerEpoch(),
-        cluster.image().index(), false, false, List.of(), List.of(), List.of(), null, null, verified), cluster.nowMs));
+        cluster.image().index(), false, false, List.of(), List.of(), List.of(), null, null, verified, Map.of()),
+        cluster.nowMs));
     return cluster.image().isActive(id);
   }
 

@@ -41,7 +41,8 @@ final class ReportingCluster {
     long pause = pauseMs.getOrDefault(id, 2L);
     LatencyReport report = new LatencyReport(pause, (int) pause / 40, flushMs.getOrDefault(id, 2L), "/data", peers);
     cluster.run(cluster.control.heartbeat(new HeartbeatCommand(id, cluster.broker(id).brokerEpoch(),
-        cluster.image().index(), false, false, List.of(), List.of(), List.of(), null, report, true), cluster.nowMs));
+        cluster.image().index(), false, false, List.of(), List.of(), List.of(), null, report, true, Map.of()),
+        cluster.nowMs));
   }
 
   void degrade(int id) {

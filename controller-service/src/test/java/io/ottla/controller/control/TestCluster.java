@@ -229,6 +229,18 @@ final class TestCluster {
         List.of(), List.of(), List.of(), null);
   }
 
+  /** Sends a heartbeat that reports a log directory as full. */
+  void report(int brokerId, UUID fullDirectory) {
+    run(control.heartbeat(new HeartbeatCommand(brokerId, broker(brokerId).brokerEpoch(), control.committed().index(),
+        false, false, List.of(), List.of(), List.of(), null, null, true, Map.of(fullDirectory, "/data")), nowMs));
+  }
+
+  /** Reports the broker's only log directory as full, and runs the resulting tasks. */
+  void fill(int brokerId) {
+    report(brokerId, directory(brokerId));
+    periodicTasks();
+  }
+
   HeartbeatCommand shutdownWish(int brokerId) {
     return new HeartbeatCommand(brokerId, broker(brokerId).brokerEpoch(), control.committed().index(), false, true,
         List.of(), List.of(), List.of(), null);

@@ -2,6 +2,7 @@ package io.ottla.common.wire.broker;
 
 import com.fasterxml.jackson.annotation.JsonInclude;
 import java.util.List;
+import java.util.Map;
 import java.util.UUID;
 import org.jspecify.annotations.Nullable;
 
@@ -17,17 +18,19 @@ import org.jspecify.annotations.Nullable;
  * @param clockMs the broker's wall-clock time, or null if the broker reports none
  * @param disk the disk usage and log sizes, which only some heartbeats carry
  * @param latency null while the broker is starting
+ * @param fullDirectories the paths of the full log directories by id, or null if none is full
  */
 public record HeartbeatRequest(String clusterId, int brokerId, long brokerEpoch, long appliedMetadataIndex,
     boolean wantFence, boolean wantShutdown, List<UUID> offlineDirectoryIds, List<LostReplica> lostReplicas,
     List<ReplicaDirectory> replicaDirectories, @Nullable Long clockMs,
     @JsonInclude(JsonInclude.Include.NON_NULL) @Nullable DiskReport disk,
-    @JsonInclude(JsonInclude.Include.NON_NULL) @Nullable LatencyReport latency) {
+    @JsonInclude(JsonInclude.Include.NON_NULL) @Nullable LatencyReport latency,
+    @JsonInclude(JsonInclude.Include.NON_EMPTY) @Nullable Map<UUID, String> fullDirectories) {
   /** Creates a heartbeat without reports. */
   public HeartbeatRequest(String clusterId, int brokerId, long brokerEpoch, long appliedMetadataIndex,
       boolean wantFence, boolean wantShutdown, List<UUID> offlineDirectoryIds, List<LostReplica> lostReplicas,
       List<ReplicaDirectory> replicaDirectories, @Nullable Long clockMs) {
     this(clusterId, brokerId, brokerEpoch, appliedMetadataIndex, wantFence, wantShutdown, offlineDirectoryIds,
-        lostReplicas, replicaDirectories, clockMs, null, null);
+        lostReplicas, replicaDirectories, clockMs, null, null, null);
   }
 }

@@ -2,6 +2,7 @@ package io.ottla.controller.control.balance;
 
 import io.ottla.common.id.TopicIdPartition;
 import io.ottla.common.metadata.BrokerRegistration;
+import io.ottla.common.metadata.FullDirectories;
 import io.ottla.common.metadata.LeaderRecoveryState;
 import io.ottla.common.metadata.PartitionState;
 import io.ottla.common.metadata.ReplicaLimit;
@@ -50,6 +51,7 @@ final class Placement {
     /** {@link Long#MAX_VALUE} if the size of the disk is unknown. */
     final long byteLimit;
     final Disks disks;
+    private final boolean lacksSpace;
     int replicas;
     int leaders;
     long bytes;
@@ -69,6 +71,7 @@ final class Placement {
       int maxPercent = input.conditions().settings().diskMaxPercent();
       this.byteLimit = Disks.limit(report == null ? 0 : report.capacityBytes(), maxPercent);
       this.disks = new Disks(id, report, maxPercent);
+      this.lacksSpace = input.image().fullDirectories().includesAllOf(id);
       this.bytes = report == null ? 0 : Math.max(0, report.usedBytes() - report.logBytes());
       this.initialBytes = bytes;
     }
@@ -79,7 +82,7 @@ final class Placement {
 
     /** Returns whether the broker may get a replica of the partition. */
     boolean accepts(Partition partition) {
-      return state == State.IN_SERVICE && disk != null && replicas < replicaLimit
+      return state == State.IN_SERVICE && disk != null && !lacksSpace && replicas < replicaLimit
           && partition.bytes <= byteLimit - bytes && !partition.isOn(this) && disks.fits(partition);
     }
 
@@ -124,14 +127,16 @@ final class Placement {
     Broker[] replicas;
     private final boolean settledAfterRepair;
 
-    private Partition(Topic topic, int number, PartitionState state, long bytes, Broker[] replicas) {
+    private Partition(Topic topic, int number, PartitionState state, long bytes, Broker[] replicas,
+        FullDirectories full) {
       this.topic = topic;
       this.number = number;
       this.state = state;
       this.bytes = bytes;
       this.replicas = replicas;
       this.settledAfterRepair = hasUsableLeader() && !state.reassigning()
-          && Arrays.stream(replicas).allMatch(broker -> broker.state == State.LOST || state.isr().contains(broker.id));
+          && Arrays.stream(replicas).allMatch(
+              broker -> broker.state == State.LOST || state.isr().contains(broker.id) || full.holds(broker.id, state));
     }
 
     TopicIdPartition id() {
@@ -196,8 +201,10 @@ final class Placement {
   final List<Topic> topics = new ArrayList<>();
   final List<Partition> partitions = new ArrayList<>();
   final List<Step> steps = new ArrayList<>();
+  private final FullDirectories full;
 
   Placement(BalanceInput input) {
+    full = input.image().fullDirectories();
     List<TopicImage> images = input.image().topics();
     input.image().brokers().keySet().forEach(id -> brokers.put(id, new Broker(id, brokers.size(), input)));
     inService = brokers.values().stream().filter(broker -> broker.state == State.IN_SERVICE).toList();
@@ -226,7 +233,7 @@ final class Placement {
     List<Integer> target = state.target();
     Broker[] replicas = new Broker[target.size()];
     Arrays.setAll(replicas, at -> broker(target.get(at)));
-    Partition partition = new Partition(topic, number, state, bytes, replicas);
+    Partition partition = new Partition(topic, number, state, bytes, replicas, full);
     topic.partitions.add(partition);
     partitions.add(partition);
     count(partition, 1);

@@ -14,6 +14,8 @@ import io.ottla.controller.control.AlterPartitionCommand;
 import io.ottla.controller.control.HeartbeatCommand;
 import io.ottla.controller.control.RegisterBrokerCommand;
 import java.util.List;
+import java.util.Map;
+import java.util.Objects;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.UUID;
@@ -53,7 +55,8 @@ final class Commands {
             .map(one -> new HeartbeatCommand.Location(partition(one.topicId(), one.partition()),
                 present(one.directoryId(), "directoryId")))
             .toList(),
-        request.clockMs(), request.latency(), addressVerified);
+        request.clockMs(), request.latency(), addressVerified,
+        Objects.requireNonNullElse(request.fullDirectories(), Map.of()));
   }
 
   /** Treats an omitted list as empty. */

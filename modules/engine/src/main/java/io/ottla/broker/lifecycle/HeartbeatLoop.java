@@ -197,7 +197,7 @@ public final class HeartbeatLoop implements AutoCloseable {
     return new HeartbeatRequest(session.clusterId(), session.brokerId(), session.brokerEpoch(),
         appliedIndex.getAsLong(), !ready.getAsBoolean(), wantsShutdown(), report.offlineDirectoryIds(),
         report.lostReplicas(), report.replicaDirectories(), clock.wallMs(), disks.next(clock.millis()),
-        latency.get());
+        latency.get(), report.fullDirectories());
   }
 
   void onResponse(BrokerSession.Moment sentAt, HeartbeatResponse response) {

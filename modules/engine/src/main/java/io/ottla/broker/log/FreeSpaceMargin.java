@@ -6,6 +6,7 @@ import io.ottla.broker.log.port.StorageFullException;
 import io.ottla.common.record.BatchFormat;
 import java.io.IOException;
 import java.nio.ByteBuffer;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicLong;
 
 /**
@@ -30,6 +31,7 @@ final class FreeSpaceMargin {
   private final LogDirectory disk;
   /** The number of bytes that may still be written before the free disk space is queried again. */
   private final AtomicLong credit = new AtomicLong();
+  private final AtomicBoolean appendRejected = new AtomicBoolean();
 
   FreeSpaceMargin(LogDirectory disk) {
     this.disk = disk;
@@ -59,6 +61,22 @@ final class FreeSpaceMargin {
     check(BLOCK_BYTES, false);
   }
 
+  /** Records that an append has failed, because of the margin or in the file system. */
+  void onAppendRejected(StorageFullException cause) {
+    if (cause.lacksSpace()) {
+      appendRejected.set(true);
+    }
+  }
+
+  /** Returns whether an append has found no disk space since the last call. */
+  boolean takeAppendRejected() {
+    return appendRejected.getAndSet(false);
+  }
+
+  static long bytesOf(DiskSpace space) {
+    return Math.clamp(space.totalBytes() / DISK_FRACTION, MIN_BYTES, MAX_BYTES);
+  }
+
   private void admit(long bytes, boolean mayUseHalf) throws IOException {
     if (credit.addAndGet(-bytes) < 0) {
       check(bytes, mayUseHalf);
@@ -71,7 +89,7 @@ final class FreeSpaceMargin {
       credit.set(MIB);
       return;
     }
-    long margin = Math.clamp(space.totalBytes() / DISK_FRACTION, MIN_BYTES, MAX_BYTES);
+    long margin = bytesOf(space);
     long left = space.usableBytes() - bytes;
     // Allow only half of the space above the margin, because the journal writes small appends a second time.
     credit.set(Math.clamp((left - margin) / 2, 0, MIB));

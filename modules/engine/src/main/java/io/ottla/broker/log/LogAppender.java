@@ -9,6 +9,7 @@ import io.ottla.broker.log.producer.ProducerStates;
 import io.ottla.broker.log.producer.ProducerTracker;
 import io.ottla.broker.log.producer.ProducerTracker.OnReset;
 import io.ottla.broker.log.segment.LogView;
+import io.ottla.common.error.OttlaException;
 import io.ottla.common.record.AppendLimits;
 import io.ottla.common.record.BatchFormat;
 import io.ottla.common.record.BatchValidator;
@@ -190,7 +191,7 @@ public final class LogAppender implements ReplicaLog.Appender {
       margin.requireSpace();
       epochs.saveDeferred();
     } catch (StorageFullException e) {
-      throw segments.full(e);
+      throw rejected(e);
     } catch (IOException e) {
       throw segments.failed("cannot prepare a new segment", e);
     }
@@ -201,7 +202,7 @@ public final class LogAppender implements ReplicaLog.Appender {
       producers.checkpoint(segments.logEndOffset());
     } catch (StorageFullException e) {
       segments.undo(append, before, e);
-      throw segments.full(e);
+      throw rejected(e);
     } catch (IOException e) {
       throw segments.failed("cannot roll a new segment", e);
     }
@@ -242,7 +243,7 @@ public final class LogAppender implements ReplicaLog.Appender {
       return new AppendResult(before.logEndOffset(), segments.logEndOffset(), count, batches.remaining());
     } catch (StorageFullException e) {
       segments.undo(append, before, e);
-      throw segments.full(e);
+      throw rejected(e);
     } catch (IOException | MalformedBatchException e) {
       throw segments.failed("cannot append", e);
     }
@@ -258,9 +259,14 @@ public final class LogAppender implements ReplicaLog.Appender {
       guards.beforeAppend(batches, segments.logEndOffset());
       producers.beforeAppend(batches);
     } catch (StorageFullException e) {
-      throw segments.full(e);
+      throw rejected(e);
     } catch (IOException | MalformedBatchException e) {
       throw segments.failed("cannot write the checkpoints that an append needs", e);
     }
+  }
+
+  private OttlaException rejected(StorageFullException e) {
+    margin.onAppendRejected(e);
+    return segments.full(e);
   }
 }

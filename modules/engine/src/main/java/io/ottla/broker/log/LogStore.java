@@ -42,6 +42,7 @@ public final class LogStore implements AutoCloseable {
   private final RecoveryPoints recoveryPoints;
   private final Journal journal;
   private final FreeSpaceMargin margin;
+  private final FullDiskDetector fullDisk;
   private final OffsetCheckpoint highWatermarks;
   private final Map<TopicIdPartition, PartitionLog> logs = new ConcurrentSkipListMap<>();
   private final Map<TopicIdPartition, PartitionDirectory> corrupt = new ConcurrentSkipListMap<>();
@@ -65,6 +66,7 @@ public final class LogStore implements AutoCloseable {
     this.tailPolicy = tailPolicy;
     this.journal = new Journal(directory, Journal.INITIAL_ROUND_BYTES, salts);
     this.margin = new FreeSpaceMargin(directory);
+    this.fullDisk = new FullDiskDetector(directory, margin);
     this.highWatermarks = new OffsetCheckpoint(directory, "high-watermark-checkpoint", "high-watermarks");
     try {
       this.recoveryPoints = new RecoveryPoints(directory);
@@ -405,6 +407,20 @@ public final class LogStore implements AutoCloseable {
       throw new OttlaException(ErrorCode.STORAGE_FULL, String.valueOf(e.getMessage()));
     } catch (IOException e) {
       throw new LogFailedException("cannot query the free disk space", e);
+    }
+  }
+
+  /** Returns whether the directory was full at the last {@link #checkSpace}. See {@link FullDiskDetector}. */
+  public boolean isFull() {
+    return fullDisk.isFull();
+  }
+
+  /** @param writeFailed whether a write other than an append has failed since the last call */
+  public void checkSpace(boolean writeFailed) {
+    try {
+      fullDisk.check(writeFailed);
+    } catch (IOException e) {
+      throw new LogFailedException("cannot check the free disk space", e);
     }
   }
 

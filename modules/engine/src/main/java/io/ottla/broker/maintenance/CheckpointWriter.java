@@ -80,13 +80,31 @@ public final class CheckpointWriter implements AutoCloseable {
 
   private void run(LogDir dir) {
     LoopThread thread = Objects.requireNonNull(threads.get(dir));
+    checkSpace(dir, false);
     while (thread.pause(periodMs)) {
       if (flushesLogs) {
         GroupCommit.flush(replicas.get().stream().filter(replica -> replica.dir() == dir).toList());
       }
+      boolean writeFailed = dir.isFull();
       checkpoint(dir);
+      checkSpace(dir, writeFailed || dir.isFull());
     }
     checkpoint(dir);
+  }
+
+  private void checkSpace(LogDir dir, boolean writeFailed) {
+    if (!dir.isOnline()) {
+      return;
+    }
+    boolean wasFull = dir.store().isFull();
+    try {
+      dir.store().checkSpace(writeFailed);
+    } catch (LogFailedException e) {
+      failures.directoryFailed(dir, e);
+    }
+    if (wasFull != dir.store().isFull()) {
+      LOG.info("event=log_directory_space directory={} full={}", dir, !wasFull);
+    }
   }
 
   private void runPeriodic() {

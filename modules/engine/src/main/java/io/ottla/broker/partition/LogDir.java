@@ -64,7 +64,7 @@ public final class LogDir {
   public static Comparator<LogDir> bySpace(List<LogDir> candidates) {
     Map<LogDir, Long> free = candidates.stream().collect(Collectors.toMap(dir -> dir, LogDir::freeBytes));
     long most = free.values().stream().max(Long::compare).orElse(0L);
-    return Comparator.comparing(LogDir::isFull)
+    return Comparator.comparing((LogDir dir) -> dir.isFull() || dir.store.isFull())
         .thenComparing(dir -> !DiskReport.takesNewLogs(free.getOrDefault(dir, 0L), most));
   }
 
@@ -116,7 +116,7 @@ public final class LogDir {
     return before;
   }
 
-  /** Returns whether the last write failed for lack of disk space. */
+  /** Returns whether the last write failed for lack of disk space. {@link LogStore#isFull} lasts longer. */
   public boolean isFull() {
     return full;
   }

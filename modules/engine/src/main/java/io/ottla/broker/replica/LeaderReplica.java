@@ -344,9 +344,7 @@ public non-sealed class LeaderReplica implements ReplicaRole {
     next.removeIf(member -> member != context.brokerId() && lags(member, nowMs));
     if (next.size() == now.committed().size() && !view.recovering()) {
       for (int replica : view.state().replicas()) {
-        boolean staysOut =
-            brokers.isAvoided(replica) && Degradation.isDispensable(replica, next, view.state(), view.minIsr());
-        if (!next.contains(replica) && !staysOut && mayJoin(replica, brokers)) {
+        if (!next.contains(replica) && !staysOut(replica, next, brokers, nowMs) && mayJoin(replica, brokers)) {
           next.add(replica);
         }
       }
@@ -357,6 +355,18 @@ public non-sealed class LeaderReplica implements ReplicaRole {
     IsrProposal proposal = proposal(next, brokers);
     isr = new IsrState.Pending(now.committed(), next, proposal, true, false, false);
     return Optional.of(proposal);
+  }
+
+  /**
+   * Returns whether a follower may join only as a last resort, and the ISR does not need it. A full follower that lags
+   * has reached the high watermark only because nothing is committed, and would leave the ISR again immediately.
+   */
+  private boolean staysOut(int replica, List<Integer> members, BrokerStates brokers, long nowMs) {
+    if (brokers.isFull(replica, view.state())) {
+      return members.size() >= view.minIsr() || lags(replica, nowMs);
+    }
+    return brokers.isAvoided(replica) && Degradation.isDispensable(replica,
+        members.stream().filter(member -> !brokers.isFull(member, view.state())).toList(), view.state(), view.minIsr());
   }
 
   private Optional<IsrProposal> resend(IsrState.Pending pending, IsrProposal proposal) {

@@ -59,6 +59,7 @@ import io.ottla.common.memory.HeldMemory;
 import io.ottla.common.memory.MemoryBudget;
 import io.ottla.common.metadata.BrokerRegistration;
 import io.ottla.common.metadata.Endpoint;
+import io.ottla.common.metadata.PartitionState;
 import io.ottla.common.process.EventLoop;
 import io.ottla.common.process.NodeThreads;
 import io.ottla.common.random.RandomSource;
@@ -82,6 +83,7 @@ import java.util.concurrent.CompletionException;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.atomic.LongAdder;
 import java.util.function.Consumer;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -219,7 +221,8 @@ public final class ReplicaManager implements PartitionService, BrokerStates, Aut
 
   /** Returns the state of the logs for the next heartbeat. */
   public StorageReport storageReport() {
-    return new StorageReport(failures.offlineDirectories(), offline.toReport(), misplaced.toReport());
+    return new StorageReport(failures.offlineDirectories(), offline.toReport(), misplaced.toReport(),
+        fullDirectories());
   }
 
   List<LogDir> onlineDirs() {
@@ -353,6 +356,11 @@ public final class ReplicaManager implements PartitionService, BrokerStates, Aut
   }
 
   @Override
+  public boolean isFull(int brokerId, PartitionState state) {
+    return metadata.image().fullDirectories().holds(brokerId, state);
+  }
+
+  @Override
   public boolean isFetching(int followerId) {
     return fetchHandler.isFetching(followerId);
   }
@@ -422,6 +430,12 @@ public final class ReplicaManager implements PartitionService, BrokerStates, Aut
     SortedMap<String, Boolean> online = new TreeMap<>();
     dirs.forEach(dir -> online.put(dir.name(), dir.isOnline()));
     return online;
+  }
+
+  /** Returns the paths of the online log directories that are full, by id. */
+  public Map<UUID, String> fullDirectories() {
+    return onlineDirs().stream().filter(dir -> dir.store().isFull())
+        .collect(Collectors.toMap(LogDir::id, LogDir::name));
   }
 
   /** Returns the paths of the online log directories that are hung. */

@@ -3,6 +3,7 @@ package io.ottla.broker.storage;
 import io.ottla.broker.log.port.JournalFile;
 import io.ottla.broker.log.port.LogDirectory;
 import io.ottla.broker.log.port.SegmentFile;
+import io.ottla.broker.log.port.StorageFullException;
 import io.ottla.common.disk.DirectoryIo.Operation;
 import io.ottla.common.fault.NodeFaults;
 import java.io.IOException;
@@ -35,6 +36,14 @@ public final class FaultyLogDirectory extends DecoratedLogDirectory {
       faults.beforeFlush();
     }
     return operation.run();
+  }
+
+  @Override
+  public void writeOptionalCheckpoint(String name, byte[] content) throws IOException {
+    if (faults.storage().full()) {
+      throw new StorageFullException("no disk space for writing " + name);
+    }
+    super.writeOptionalCheckpoint(name, content);
   }
 
   @Override

@@ -29,7 +29,7 @@ final class StorageErrors {
       case NO_RESOURCES -> new StorageFullException(
           "no file descriptor or memory for " + operation + " (" + failure.getMessage() + "; check ulimit "
               + "-n)",
-          failure);
+          failure, false);
       case BROKEN -> failure;
     };
   }

@@ -426,6 +426,31 @@ class LeaderReplicaTest {
   }
 
   @Test
+  void aFullFollowerJoinsOnlyAnIsrBelowItsMinimum() {
+    ReplicaFixture partition = new ReplicaFixture(true);
+    partition.full.add(3);
+    LeaderReplica leader = partition.lead(1, 1, 1, 2);
+    partition.fetched(leader, 3, 0, 0);
+    assertThat(leader.propose(partition.brokers, 0)).isEmpty();
+
+    partition.lead(1, 2, 1);
+
+    assertThat(leader.propose(partition.brokers, 0).orElseThrow().newIsr()).extracting(IsrProposal.Member::brokerId)
+        .containsExactly(1, 3);
+  }
+
+  @Test
+  void aDegradedFollowerJoinsAnIsrWhoseLeaderIsFull() {
+    ReplicaFixture partition = new ReplicaFixture(true);
+    partition.full.add(1);
+    partition.degraded.add(3);
+    LeaderReplica leader = partition.lead(1, 1, 1, 2);
+    partition.fetched(leader, 3, 0, 0);
+
+    assertThat(leader.propose(partition.brokers, 0).orElseThrow().newIsr()).hasSize(3);
+  }
+
+  @Test
   void aDegradedFollowerJoinsOnlyAnIsrThatNeedsIt() {
     ReplicaFixture partition = new ReplicaFixture(true);
     partition.degraded.add(3);

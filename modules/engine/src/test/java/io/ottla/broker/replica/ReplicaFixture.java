@@ -17,6 +17,7 @@ final class ReplicaFixture {
   final List<String> alarms = new ArrayList<>();
   final Set<Integer> inactive = new HashSet<>();
   final Set<Integer> degraded = new HashSet<>();
+  final Set<Integer> full = new HashSet<>();
   final BrokerStates brokers = new BrokerStates() {
     @Override
     public long brokerEpoch(int brokerId) {
@@ -31,6 +32,11 @@ final class ReplicaFixture {
     @Override
     public boolean isAvoided(int brokerId) {
       return degraded.contains(brokerId);
+    }
+
+    @Override
+    public boolean isFull(int brokerId, PartitionState state) {
+      return full.contains(brokerId);
     }
   };
   final PartitionReplica replica;

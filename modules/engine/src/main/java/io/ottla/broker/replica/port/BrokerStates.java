@@ -1,5 +1,7 @@
 package io.ottla.broker.replica.port;
 
+import io.ottla.common.metadata.PartitionState;
+
 /** Provides the state of other brokers: their registrations in the latest applied metadata, and their connections. */
 public interface BrokerStates {
   /** The epoch of a broker that is not registered. */
@@ -13,6 +15,11 @@ public interface BrokerStates {
 
   /** Returns whether the cluster routes around a broker because it is degraded. */
   default boolean isAvoided(int brokerId) {
+    return false;
+  }
+
+  /** Returns whether a broker's replica of a partition is in a full log directory. */
+  default boolean isFull(int brokerId, PartitionState state) {
     return false;
   }
 
