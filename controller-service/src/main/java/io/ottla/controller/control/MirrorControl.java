@@ -10,6 +10,7 @@ import io.ottla.common.metadata.MetadataRecord.MirrorRecord;
 import io.ottla.common.metadata.MetadataRecord.PartitionChange;
 import io.ottla.common.metadata.PartitionState;
 import io.ottla.common.metadata.TopicImage;
+import io.ottla.common.metadata.mirror.AwaitedQueues;
 import io.ottla.common.metadata.mirror.Mirror;
 import io.ottla.common.metadata.mirror.MirrorImage;
 import io.ottla.common.metadata.mirror.MirrorTopic;
@@ -122,7 +123,13 @@ final class MirrorControl {
         TopicConfigControl.alterForMirror(image, new AlterTopicConfigsRequest(name, changes, false)).records());
     UUID sourceId = request.sourceTopicId();
     records.addAll(replace(topic, sourceId == null ? topic : topic.withSourceTopicId(sourceId)));
+    records.addAll(awaitedQueues(image, request));
     return records;
+  }
+
+  private static List<MetadataRecord> awaitedQueues(MetadataImage image, MirrorRequest.Sync request) {
+    Integer count = request.awaitedQueues();
+    return count == null ? List.of() : AwaitedQueues.recordsOf(image, request.topic(), count);
   }
 
   private static List<MetadataRecord> create(MetadataImage image, Mirror mirror, MirrorRequest.Sync request,
@@ -135,6 +142,7 @@ final class MirrorControl {
     Decision<CreateTopicResponse> creation = topics.create(image, 0,
         new CreateTopicRequest(name, request.partitions(), null, null, request.configs(), false));
     List<MetadataRecord> records = new ArrayList<>(creation.records());
+    records.addAll(awaitedQueues(image, request));
     records.add(new MirrorRecord.Topic(MirrorTopic.started(mirror.name(), name,
         Objects.requireNonNull(creation.value().orElseThrow().topicId()), request.sourceTopicId(), request.timeMs())));
     return records;
@@ -168,6 +176,7 @@ final class MirrorControl {
       requirePartitions(local, request);
     }
     List<MetadataRecord> records = newLeaderEpochs(local);
+    records.addAll(AwaitedQueues.recordsOfSwitch(image, local));
     records.add(new MirrorRecord.Topic(
         topic.promoted(local.partitions().stream().map(state -> state.leaderEpoch() + 1).toList(), List.of())));
     return records;
@@ -185,6 +194,7 @@ final class MirrorControl {
     requirePartitions(local, request);
     List<MetadataRecord> records = newLeaderEpochs(local);
     records.add(new ConfigRecord(ConfigResource.topic(local.name()), TopicConfigs.READ_ONLY, null));
+    records.addAll(AwaitedQueues.recordsOf(image, local.name(), AwaitedQueues.UNKNOWN)); // until the next round
     records.add(new MirrorRecord.Topic(
         MirrorTopic.started(mirror.name(), local.name(), local.id(), request.sourceTopicId(), request.timeMs())));
     return records;

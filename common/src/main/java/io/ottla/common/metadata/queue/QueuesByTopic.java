@@ -6,6 +6,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.UUID;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /** An immutable index of queues and subscriptions by the topics that they use. */
 public final class QueuesByTopic {
@@ -27,6 +28,12 @@ public final class QueuesByTopic {
   /** Returns the queues that deliver a topic's records in the order of their keys. */
   public List<QueueDefinition> orderedOf(UUID topicId) {
     return of(topicId).stream().filter(queue -> queue.settings().ordered()).toList();
+  }
+
+  /** Returns the queues that may need records of a topic, which is their topic or their dead-letter topic. */
+  public List<QueueDefinition> using(UUID topicId, String topic) {
+    List<QueueDefinition> redriving = withDeadLetterTopic(topic);
+    return redriving.isEmpty() ? of(topicId) : Stream.concat(of(topicId).stream(), redriving.stream()).toList();
   }
 
   /** Returns the queues that copy their dead records to a topic. */

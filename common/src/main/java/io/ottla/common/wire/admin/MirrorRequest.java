@@ -1,5 +1,6 @@
 package io.ottla.common.wire.admin;
 
+import com.fasterxml.jackson.annotation.JsonInclude;
 import io.ottla.common.metadata.mirror.Mirror;
 import io.ottla.common.metadata.mirror.MirrorTopic;
 import java.util.List;
@@ -27,9 +28,16 @@ public sealed interface MirrorRequest extends AdminRequest<AlterTopicConfigsResp
    *
    * @param topicId the id of the existing topic, or null to create one
    * @param configs the settings to store; all others are unchanged
+   * @param awaitedQueues the number of the source's queues to store, or null to leave it unchanged
    */
   record Sync(String mirror, String topic, @Nullable UUID topicId, @Nullable UUID sourceTopicId, int partitions,
-      Map<String, String> configs, long timeMs) implements MirrorRequest {}
+      Map<String, String> configs, long timeMs,
+      @JsonInclude(JsonInclude.Include.NON_NULL) @Nullable Integer awaitedQueues) implements MirrorRequest {
+    public Sync(String mirror, String topic, @Nullable UUID topicId, @Nullable UUID sourceTopicId, int partitions,
+        Map<String, String> configs, long timeMs) {
+      this(mirror, topic, topicId, sourceTopicId, partitions, configs, timeMs, null);
+    }
+  }
 
   /** Records facts about a topic. A null or false field is unchanged. */
   record Mark(String mirror, String topic, UUID topicId, MirrorTopic.@Nullable Failure failure,

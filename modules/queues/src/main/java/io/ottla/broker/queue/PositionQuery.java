@@ -22,7 +22,6 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Future;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
-import java.util.stream.Stream;
 
 /**
  * A scatter-gather query for the lowest offset that any queue needs in each of some partitions. It sends one request to
@@ -57,12 +56,8 @@ final class PositionQuery {
     byCoordinator.values().forEach(topics -> send(router, topics));
   }
 
-  /** Returns the queues that may need records of a topic, which is their topic or their dead-letter topic. */
   static List<QueueDefinition> queuesOf(MetadataImage image, UUID topicId) {
-    List<QueueDefinition> delivering = image.queuesByTopic().of(topicId);
-    List<QueueDefinition> redriving =
-        image.topic(topicId).map(topic -> image.queuesByTopic().withDeadLetterTopic(topic.name())).orElse(List.of());
-    return redriving.isEmpty() ? delivering : Stream.concat(delivering.stream(), redriving.stream()).toList();
+    return image.topic(topicId).map(topic -> image.queuesByTopic().using(topicId, topic.name())).orElse(List.of());
   }
 
   private static Map<UUID, List<Integer>> byTopic(Collection<TopicIdPartition> partitions) {

@@ -6,6 +6,7 @@ import io.ottla.broker.partition.RetentionHolds;
 import io.ottla.broker.runtime.BrokerView;
 import io.ottla.common.id.TopicIdPartition;
 import io.ottla.common.metadata.MetadataImage;
+import io.ottla.common.metadata.mirror.AwaitedQueues;
 import io.ottla.common.metadata.queue.QueueDefinition;
 import java.util.Collection;
 import java.util.List;
@@ -16,7 +17,7 @@ import java.util.function.Function;
 /**
  * Makes retention and compaction wait for the records that queues and subscriptions have not settled. A broker keeps no
  * positions: it queries the coordinators whenever it is about to remove records of a topic with queues. If a position
- * is unknown, all records of the partition count as unsettled. Thread-safe.
+ * is unknown, as for {@link AwaitedQueues}, all records of the partition count as unsettled. Thread-safe.
  */
 public final class QueueHolds implements RetentionHolds {
   private final BrokerView view;
@@ -40,7 +41,11 @@ public final class QueueHolds implements RetentionHolds {
   }
 
   private static List<QueueDefinition> holders(MetadataImage image, UUID topicId) {
-    return PositionQuery.queuesOf(image, topicId).stream().filter(QueueDefinition::holdsRetention).toList();
+    return image.topic(topicId).map(topic -> AwaitedQueues.holders(image, topic)).orElse(List.of());
+  }
+
+  private static boolean awaitsQueues(MetadataImage image, TopicIdPartition partition) {
+    return image.topic(partition.topicId()).filter(topic -> AwaitedQueues.areMissing(image, topic)).isPresent();
   }
 
   private static long graceMs(MetadataImage image, TopicIdPartition partition) {
@@ -67,12 +72,15 @@ public final class QueueHolds implements RetentionHolds {
         // Outdated metadata may lack a queue, or its last seek.
         boolean outdated = view.outdated();
         MetadataImage image = view.image();
+        if (outdated || awaitsQueues(image, partition)) {
+          return new Hold(0, graceMs(image, partition));
+        }
         List<QueueDefinition> queues = holders(image, partition.topicId());
-        if (queues.isEmpty() && !outdated) {
+        if (queues.isEmpty()) {
           return Hold.NONE;
         }
         QueueCall.Position position = positions.get(partition);
-        boolean current = !outdated && queues.equals(holders(queried, partition.topicId()));
+        boolean current = queues.equals(holders(queried, partition.topicId()));
         return new Hold(position != null && current ? Math.max(0, position.offset()) : 0, graceMs(image, partition));
       };
     }

@@ -10,6 +10,11 @@ import io.ottla.broker.records.produce.RecordResult;
 import io.ottla.common.error.ErrorCode;
 import io.ottla.common.id.TopicIdPartition;
 import io.ottla.common.metadata.MetadataRecord;
+import io.ottla.common.metadata.MetadataRecord.MirrorRecord;
+import io.ottla.common.metadata.TopicImage;
+import io.ottla.common.metadata.mirror.AwaitedQueues;
+import io.ottla.common.metadata.mirror.Mirror;
+import io.ottla.common.metadata.mirror.MirrorTopic;
 import io.ottla.common.metadata.queue.QueueDefinition;
 import io.ottla.common.metadata.queue.QueueSettings;
 import io.ottla.common.wire.WireJson;
@@ -155,6 +160,42 @@ class QueueHoldsTest {
 
   private QueueDefinition definition() {
     return Objects.requireNonNull(broker.image().queues().get("jobs"));
+  }
+
+  /** Makes the queue's topic a mirror topic whose source has two queues. */
+  private MirrorTopic mirror() {
+    MirrorTopic topic = MirrorTopic.started("m", SimTopics.WORK, SimQueueBroker.WORK, null, 0);
+    broker.change(new MirrorRecord.Put(new Mirror("m", "s", "c", List.of(), List.of(), List.of(), List.of(), false)));
+    broker.change(new MirrorRecord.Topic(topic));
+    AwaitedQueues.recordsOf(broker.image(), SimTopics.WORK, 2).forEach(broker::change);
+    return topic;
+  }
+
+  private void promote(MirrorTopic topic) {
+    AwaitedQueues.recordsOfSwitch(broker.image(), broker.image().topic(SimTopics.WORK).orElseThrow())
+        .forEach(broker::change);
+    broker.change(new MirrorRecord.Topic(topic.promoted(List.of(1), List.of())));
+  }
+
+  @Test
+  void aMirrorHoldsEverythingUntilAllQueuesOfTheSourceAreRestored() {
+    MirrorTopic topic = mirror();
+    assertThat(query().apply(PARTITION)).isEqualTo(new Hold(0, GRACE_MS));
+    promote(topic);
+    TopicImage local = broker.image().topic(SimTopics.WORK).orElseThrow();
+    broker.create("first", SETTINGS);
+    assertThat(AwaitedQueues.areMissing(broker.image(), local)).as("the local queue does not count").isTrue();
+    broker.create("second", SETTINGS);
+    assertThat(AwaitedQueues.areMissing(broker.image(), local)).isFalse();
+  }
+
+  @Test
+  void theDeletionOfAMirrorEndsItsHold() {
+    broker.change(new MetadataRecord.RemoveQueue("jobs"));
+    promote(mirror());
+    assertThat(query().apply(PARTITION)).isEqualTo(new Hold(0, GRACE_MS));
+    broker.change(new MirrorRecord.Remove("m"));
+    assertThat(query().apply(PARTITION)).isEqualTo(Hold.NONE);
   }
 
   @Test

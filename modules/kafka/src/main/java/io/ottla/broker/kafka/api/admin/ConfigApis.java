@@ -20,6 +20,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.function.BiPredicate;
+import java.util.stream.Stream;
 import org.apache.kafka.clients.admin.AlterConfigOp.OpType;
 import org.apache.kafka.common.message.AlterConfigsRequestData;
 import org.apache.kafka.common.message.AlterConfigsResponseData;
@@ -95,7 +96,8 @@ public final class ConfigApis implements KafkaApi.Family {
     ConfigResource resource = resource(wanted.resourceType(), wanted.resourceName());
     Set<String> names = wanted.configurationKeys() == null ? Set.of() : new HashSet<>(wanted.configurationKeys());
     List<ConfigEntry> stored = configs.describe(resource);
-    return reported.of(cluster.image(), resource, stored).stream()
+    return Stream.concat(reported.of(cluster.image(), resource, stored).stream(),
+        ReportedConfigs.onRequest(cluster.image(), resource, names).stream())
         .filter(entry -> names.isEmpty() || names.contains(entry.name()))
         .map(entry -> new DescribeConfigsResourceResult().setName(entry.name()).setValue(entry.value())
             .setReadOnly(entry.readOnly()).setIsSensitive(entry.sensitive())

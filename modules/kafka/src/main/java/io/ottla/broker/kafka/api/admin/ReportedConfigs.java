@@ -10,6 +10,7 @@ import io.ottla.common.config.NodeConfig;
 import io.ottla.common.config.SettingValue;
 import io.ottla.common.metadata.ConfigResource;
 import io.ottla.common.metadata.MetadataImage;
+import io.ottla.common.metadata.mirror.AwaitedQueues;
 import io.ottla.common.metadata.settings.BrokerConfigs;
 import io.ottla.common.metadata.settings.ClusterConfigs;
 import io.ottla.common.metadata.settings.ConfigKey;
@@ -81,6 +82,14 @@ public final class ReportedConfigs {
       case GROUP -> GroupConfigs.all().stream()
           .map(key -> withDefault(key, stored, groupDefault(image, resource, key))).toList();
     };
+  }
+
+  /** Returns the number of a topic's queues for a mirror that names it. Other tools would treat it as a setting. */
+  static Optional<Reported> onRequest(MetadataImage image, ConfigResource resource, Set<String> names) {
+    return resource.type() != ConfigResource.Type.TOPIC || !names.contains(AwaitedQueues.REPORTED) ? Optional.empty()
+        : image.topic(resource.name())
+            .map(topic -> derived(AwaitedQueues.REPORTED, Integer.toString(AwaitedQueues.neededBy(image, topic)),
+                DEFAULT_CONFIG, ConfigType.INT, "The number of queues for which retention and compaction wait."));
   }
 
   /**
