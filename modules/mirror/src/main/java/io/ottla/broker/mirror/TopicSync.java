@@ -12,8 +12,10 @@ import io.ottla.common.error.Outcome;
 import io.ottla.common.metadata.ConfigResource;
 import io.ottla.common.metadata.MetadataImage;
 import io.ottla.common.metadata.TopicImage;
+import io.ottla.common.metadata.mirror.AwaitedQueues;
 import io.ottla.common.metadata.mirror.Mirror;
 import io.ottla.common.metadata.mirror.MirrorTopic;
+import io.ottla.common.metadata.settings.TopicConfigs;
 import io.ottla.common.wire.admin.MirrorRequest;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -25,6 +27,7 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.UUID;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -37,6 +40,8 @@ final class TopicSync {
   private final MirrorServices services;
   private final AdminGateway admin;
   private final SourceChanges changes = new SourceChanges();
+  /** The result of the last round, which outlasts a topic's switch or failure. */
+  private Map<String, List<SettingChanges.Omission>> lastOmissions = Map.of();
   private long lastIndex;
 
   /**
@@ -44,7 +49,13 @@ final class TopicSync {
    * @param problems why topics could not be created or synchronized, by topic
    */
   record Result(SourceMetadata metadata, List<MirrorTopic> verified, List<String> conflicts,
-      Map<String, List<String>> warnings, SortedMap<String, String> problems) {}
+      Map<String, List<SettingChanges.Omission>> omissions, SortedMap<String, String> problems) {
+    /** Returns the messages of the omissions, by topic. */
+    Map<String, List<String>> warnings() {
+      return omissions.entrySet().stream().collect(Collectors.toMap(Map.Entry::getKey,
+          topic -> topic.getValue().stream().map(SettingChanges.Omission::message).toList()));
+    }
+  }
 
   TopicSync(MirrorServices services) {
     this.services = services;
@@ -71,8 +82,16 @@ final class TopicSync {
     List<String> missing = new ArrayList<>();
     metadata.topics().keySet().stream().filter(name -> mirror.selectsTopic(name) && !known.containsKey(name))
         .forEach(name -> (image.topic(name).isPresent() ? result.conflicts() : missing).add(name));
-    Source.Settings settings = source
-        .settings(Stream.concat(result.verified().stream().map(MirrorTopic::topic), missing.stream()).toList());
+    result.omissions().putAll(lastOmissions);
+    result.omissions().keySet().retainAll(known.keySet());
+    List<String> switched = known.values().stream().filter(topic -> topic.state() == MirrorTopic.State.PROMOTED)
+        .map(MirrorTopic::topic).filter(name -> metadata.topics().containsKey(name) && !lastOmissions.containsKey(name))
+        .toList();
+    Source.Settings settings = source.settings(Stream
+        .of(result.verified().stream().map(MirrorTopic::topic).toList(), missing, switched).flatMap(List::stream)
+        .toList());
+    switched.stream().filter(settings.topics()::containsKey).forEach(
+        name -> result.omissions().put(name, changesOf(name, settingsOf(name, settings), Map.of()).omissions()));
     TopicIdentities identities = new TopicIdentities(services, source);
     for (MirrorTopic topic : result.verified()) {
       attempt(topic.topic(), result, () -> update(identities, topic, settings, result));
@@ -80,6 +99,7 @@ final class TopicSync {
     for (String name : missing) {
       attempt(name, result, () -> create(mirror, metadata.require(name), settings, result));
     }
+    lastOmissions = result.omissions();
     if (lastIndex > services.view().image().index()) {
       admin.awaitApplied(lastIndex);
     }
@@ -129,10 +149,11 @@ final class TopicSync {
   }
 
   private void create(Mirror mirror, SourceMetadata.Topic topic, Source.Settings settings, Result result) {
-    SettingChanges wanted = SettingChanges.ofNewTopic(settingsOf(topic.name(), settings), services.view().image());
-    result.warnings().put(topic.name(), wanted.warnings());
+    Map<String, String> source = settingsOf(topic.name(), settings);
+    SettingChanges wanted = SettingChanges.ofNewTopic(source, services.view().image());
+    result.omissions().put(topic.name(), wanted.omissions());
     commit(new MirrorRequest.Sync(mirror.name(), topic.name(), null, topic.id(), topic.partitions(), wanted.values(),
-        services.view().recordTimeMs()));
+        services.view().recordTimeMs(), SettingChanges.awaitedQueues(source)));
   }
 
   private void update(TopicIdentities identities, MirrorTopic topic, Source.Settings settings, Result result) {
@@ -140,30 +161,49 @@ final class TopicSync {
     SourceMetadata.Topic original = result.metadata().require(topic);
     if (original.partitions() > TopicImage.partitionCount(image.topic(topic.topicId()).orElse(null))) {
       identities.require(topic);
-      sync(topic, original, original.partitions(), Map.of());
+      sync(topic, original, original.partitions(), Map.of(), null);
     }
-    SettingChanges wanted = SettingChanges.of(settingsOf(topic.topic(), settings),
-        image.configs(ConfigResource.topic(topic.topic())), image);
-    List<String> warnings = new ArrayList<>(wanted.warnings());
-    result.warnings().put(topic.topic(), warnings);
-    if (wanted.values().isEmpty() && (topic.sourceTopicId() != null || original.id() == null)) {
-      return;
+    Map<String, String> source = settingsOf(topic.topic(), settings);
+    int queues = SettingChanges.awaitedQueues(source);
+    if (queues != AwaitedQueues.of(image, topic.topic())) {
+      identities.require(topic);
+      sync(topic, original, 0, Map.of(), queues);
     }
-    identities.require(topic);
-    if (rejectionOf(topic, original, wanted.values()) != null) {
-      wanted.values().forEach((name, value) -> {
-        String rejection = rejectionOf(topic, original, Map.of(name, value));
-        if (rejection != null) {
-          warnings.add("The source's setting " + name + "=" + value + " is not copied. " + rejection);
-        }
-      });
+    SettingChanges wanted = changesOf(topic.topic(), source, Map.of());
+    if (!wanted.values().isEmpty() || (topic.sourceTopicId() == null && original.id() != null)) {
+      identities.require(topic);
+      if (rejectionOf(topic, original, wanted.values()) != null) {
+        wanted = storeSingly(topic, original, source, wanted);
+      }
     }
+    result.omissions().put(topic.topic(), wanted.omissions());
+  }
+
+  /** Stores the settings in the order of their names, so a rejected cleanup policy changes the retention to store. */
+  private SettingChanges storeSingly(MirrorTopic topic, SourceMetadata.Topic original, Map<String, String> source,
+      SettingChanges all) {
+    Map<String, String> rejected = new HashMap<>();
+    SettingChanges wanted = all;
+    for (String name : TopicConfigs.all().keySet()) {
+      String value = wanted.values().get(name);
+      String rejection = value == null ? null : rejectionOf(topic, original, Map.of(name, value));
+      if (rejection != null) {
+        rejected.put(name, rejection);
+        wanted = changesOf(topic.topic(), source, rejected);
+      }
+    }
+    return wanted;
+  }
+
+  private SettingChanges changesOf(String topic, Map<String, String> source, Map<String, String> rejected) {
+    MetadataImage image = services.view().image();
+    return SettingChanges.of(source, image.configs(ConfigResource.topic(topic)), rejected, image);
   }
 
   /** Stores the settings, or returns why they conflict with the topic's local ones. */
   private @Nullable String rejectionOf(MirrorTopic topic, SourceMetadata.Topic original, Map<String, String> values) {
     try {
-      sync(topic, original, 0, values);
+      sync(topic, original, 0, values, null);
       return null;
     } catch (OttlaException e) {
       if (e.code() != ErrorCode.INVALID_CONFIG && e.code() != ErrorCode.TOPIC_SCHEMA_CONFLICT) {
@@ -173,9 +213,10 @@ final class TopicSync {
     }
   }
 
-  private void sync(MirrorTopic topic, SourceMetadata.Topic original, int partitions, Map<String, String> values) {
+  private void sync(MirrorTopic topic, SourceMetadata.Topic original, int partitions, Map<String, String> values,
+      @Nullable Integer awaitedQueues) {
     commit(new MirrorRequest.Sync(topic.mirror(), topic.topic(), topic.topicId(), original.id(), partitions, values,
-        services.view().recordTimeMs()));
+        services.view().recordTimeMs(), awaitedQueues));
   }
 
   private static Map<String, String> settingsOf(String topic, Source.Settings settings) {

@@ -2,6 +2,7 @@ package io.ottla.broker.mirror.core;
 
 import io.ottla.common.metadata.MetadataImage;
 import io.ottla.common.metadata.TopicImage;
+import io.ottla.common.metadata.mirror.AwaitedQueues;
 import io.ottla.common.metadata.mirror.Mirror;
 import io.ottla.common.metadata.mirror.MirrorTopic;
 import java.util.ArrayList;
@@ -32,11 +33,25 @@ public record MirrorReport(Mirror mirror, @Nullable String error, List<BrokerSta
     sync.conflicts().stream().filter(name -> mirror.selectsTopic(name) && image.topic(name).isPresent())
         .forEach(name -> topics.put(name, new Topic(name, null, null, null, null, null, List.of(), List.of())));
     image.mirrors().topicsOf(mirror.name()).forEach((name, topic) -> topics.put(name,
-        topic.state() == MirrorTopic.State.PROMOTED ? promoted(topic, status, sync.sourceEnds().get(name))
+        topic.state() == MirrorTopic.State.PROMOTED
+            ? promoted(topic, status, sync.sourceEnds().get(name), warnings(image, topic, sync))
             : mirrored(topic, TopicImage.partitionCount(image.topic(topic.topicId()).orElse(null)), status,
-                sync.warnings().getOrDefault(name, List.of()))));
+                warnings(image, topic, sync))));
     String error = status.sync() == null ? "The broker that synchronizes the mirror has not responded." : sync.error();
     return new MirrorReport(mirror, error, sync.skippedGroups(), List.copyOf(topics.values()));
+  }
+
+  /** Before the switch, the log start follows the source's, so awaited queues affect only a compacted topic. */
+  private static List<String> warnings(MetadataImage image, MirrorTopic topic, BrokerStatus.Sync sync) {
+    List<String> warnings = new ArrayList<>(sync.warnings().getOrDefault(topic.topic(), List.of()));
+    image.topic(topic.topicId()).filter(local -> AwaitedQueues.areMissing(image, local))
+        .filter(local -> topic.state() == MirrorTopic.State.PROMOTED || image.settings(local).compacts())
+        .ifPresent(local -> warnings.add("The topic keeps its records for up to retention.queue.grace.ms longer, for "
+            + (AwaitedQueues.of(image, local.name()) == AwaitedQueues.UNKNOWN
+                ? "any queues and subscriptions of the source, which has not reported them. This ends when you"
+                : "the source's queues and subscriptions. This ends when you restore them or")
+            + " delete the mirror after the switch."));
+    return warnings;
   }
 
   private static Topic mirrored(MirrorTopic topic, int count, MirrorStatus status, List<String> warnings) {
@@ -79,7 +94,8 @@ public record MirrorReport(Mirror mirror, @Nullable String error, List<BrokerSta
     return values == null ? null : values.stream().mapToLong(Long::longValue).sum();
   }
 
-  private static Topic promoted(MirrorTopic topic, MirrorStatus status, @Nullable List<Long> sourceEnds) {
+  private static Topic promoted(MirrorTopic topic, MirrorStatus status, @Nullable List<Long> sourceEnds,
+      List<String> warnings) {
     int count = topic.promotedEpochs().size();
     List<Long> offsets = topic.promotedOffsets().isEmpty()
         ? status.all(topic.topicId(), count, BrokerStatus.Partition::promotedOffset)
@@ -92,7 +108,7 @@ public record MirrorReport(Mirror mirror, @Nullable String error, List<BrokerSta
           offsets == null ? null : offsets.get(number), null));
     }
     return new Topic(topic.topic(), topic, null, null, null,
-        offsets == null || sourceEnds == null ? null : stranded(offsets, sourceEnds), List.of(), partitions);
+        offsets == null || sourceEnds == null ? null : stranded(offsets, sourceEnds), warnings, partitions);
   }
 
   /** Returns the number of the source's offsets from the promotion on, also in partitions that were added since. */

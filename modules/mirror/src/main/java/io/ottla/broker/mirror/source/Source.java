@@ -2,12 +2,13 @@ package io.ottla.broker.mirror.source;
 
 import static io.ottla.common.security.Acl.SUBJECTS_OMITTED;
 
+import io.ottla.broker.mirror.core.SettingChanges;
 import io.ottla.broker.runtime.Futures;
 import io.ottla.common.config.HostAndPort;
 import io.ottla.common.error.OttlaException;
 import io.ottla.common.memory.MemoryBudget;
+import io.ottla.common.metadata.mirror.AwaitedQueues;
 import io.ottla.common.metadata.mirror.CopiedSettings;
-import io.ottla.common.metadata.settings.TopicConfigs;
 import java.util.Collection;
 import java.util.HashMap;
 import java.util.List;
@@ -31,6 +32,7 @@ import org.apache.kafka.common.requests.DescribeAclsRequest;
 import org.apache.kafka.common.requests.DescribeAclsResponse;
 import org.apache.kafka.common.requests.DescribeConfigsRequest;
 import org.apache.kafka.common.requests.DescribeConfigsResponse;
+import org.apache.kafka.common.requests.DescribeConfigsResponse.ConfigSource;
 import org.apache.kafka.common.requests.MetadataRequest;
 import org.apache.kafka.common.requests.MetadataResponse;
 import org.jspecify.annotations.Nullable;
@@ -42,6 +44,7 @@ import org.jspecify.annotations.Nullable;
 public final class Source implements AutoCloseable {
   private static final int MAX_ATTEMPTS = 8;
   private static final int TOPICS_PER_REQUEST = 100;
+  private static final int MAX_SETTINGS = 200;
 
   private final SourceClient client;
   private final List<HostAndPort> bootstrap;
@@ -158,15 +161,28 @@ public final class Source implements AutoCloseable {
         : "The source has returned " + error + " for topic " + topic + ".");
   }
 
-  /** Reads the effective values of the {@link CopiedSettings}. */
+  /**
+   * Reads the effective values of the {@link CopiedSettings}, and the other settings that each topic itself has. An
+   * Ottla also reports the number of its {@link AwaitedQueues queues}.
+   */
   public Settings settings(List<String> topics) {
+    Settings all = describeConfigs(topics, null);
+    Settings queues = describeConfigs(
+        topics.stream().filter(topic -> SettingChanges.isOttla(all.topics().getOrDefault(topic, Map.of()))).toList(),
+        List.of(AwaitedQueues.REPORTED));
+    queues.topics().forEach((topic, values) -> Objects.requireNonNull(all.topics().get(topic)).putAll(values));
+    return all;
+  }
+
+  /** @param names null for all settings */
+  private Settings describeConfigs(List<String> topics, @Nullable List<String> names) {
     Map<String, Map<String, String>> found = new HashMap<>();
     Map<String, String> errors = new TreeMap<>();
     for (int from = 0; from < topics.size(); from += TOPICS_PER_REQUEST) {
       List<String> some = topics.subList(from, Math.min(topics.size(), from + TOPICS_PER_REQUEST));
       DescribeConfigsRequestData request = new DescribeConfigsRequestData().setResources(some.stream()
           .map(name -> new DescribeConfigsRequestData.DescribeConfigsResource().setResourceName(name)
-              .setResourceType(ConfigResource.Type.TOPIC.id()).setConfigurationKeys(null))
+              .setResourceType(ConfigResource.Type.TOPIC.id()).setConfigurationKeys(names))
           .toList());
       ((DescribeConfigsResponse) callAny(new DescribeConfigsRequest.Builder(request)).body()).data().results().stream()
           .filter(result -> some.contains(result.resourceName())).forEach(result -> {
@@ -176,8 +192,9 @@ public final class Source implements AutoCloseable {
               return;
             }
             Map<String, String> values = new HashMap<>();
-            result.configs().stream().filter(one -> one.value() != null && CopiedSettings.includes(one.name()))
-                .limit(TopicConfigs.all().size()).forEach(
+            result.configs().stream().filter(one -> one.value() != null && (names != null
+                || CopiedSettings.includes(one.name()) || one.configSource() == ConfigSource.TOPIC_CONFIG.id()))
+                .limit(MAX_SETTINGS).forEach(
                     one -> values.put(SourceErrors.printable(one.name()), SourceErrors.printable(one.value())));
             found.put(result.resourceName(), values);
           });

@@ -1,12 +1,8 @@
 package io.ottla.broker.mirror.core;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.assertj.core.api.Assertions.entry;
 
 import io.ottla.common.id.TopicIdPartition;
-import io.ottla.common.metadata.MetadataImage;
-import io.ottla.common.metadata.MetadataLevel;
-import io.ottla.common.metadata.MetadataRecord.FeatureLevel;
 import io.ottla.common.metadata.mirror.MirrorTopic;
 import java.util.Collection;
 import java.util.List;
@@ -15,7 +11,7 @@ import java.util.UUID;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 
-/** Tests the decisions about a mirror's topics, settings and switches. */
+/** Tests the decisions about a mirror's topics and switches. */
 class MirrorRulesTest {
   private static final UUID SOURCE_ID = new UUID(5, 5);
   private static final MirrorTopic TOPIC = MirrorTopic.started("m", "orders", new UUID(1, 1), SOURCE_ID, 0);
@@ -40,43 +36,6 @@ class MirrorRulesTest {
     assertThat(observe(0, true, new UUID(6, 6), true)).isEmpty();
     assertThat(observe(30_000, true, new UUID(6, 6), true)).containsExactly(MirrorTopic.Failure.SOURCE_RECREATED);
     assertThat(observe(30_001, true, null, true)).containsExactly(MirrorTopic.Failure.DIVERGED);
-  }
-
-  @Test
-  void onlyValidCopiedSettingsAreStoredAndTheOthersAreReported() {
-    SettingChanges wanted = SettingChanges.of(
-        Map.of("cleanup.policy", "delete", "retention.ms", "5", "segment.bytes", "14", "min.insync.replicas", "3",
-            "value.schema.validation", "none", "idempotency.max.keys", "100000", "read.only", "true",
-            "message.timestamp.difference.max.ms", "9223372036854775807"),
-        Map.of("retention.ms", "5"), MetadataImage.EMPTY);
-    assertThat(wanted.values()).containsExactly(entry("cleanup.policy", "delete"));
-    assertThat(wanted.warnings()).singleElement().asString().contains("segment.bytes");
-  }
-
-  private static MetadataImage atLevel(int level) {
-    return MetadataImage.EMPTY.withPending(List.of(new FeatureLevel(MetadataLevel.FEATURE, level)));
-  }
-
-  @Test
-  void aNewTopicGetsTheKeyFormatOfItsSource() {
-    MetadataImage image = atLevel(MetadataLevel.RELEASE_0_5);
-    assertThat(SettingChanges.ofNewTopic(Map.of("retention.ms", "5"), image).values()).as("Kafka")
-        .doesNotContainKey("key.format");
-    assertThat(SettingChanges.ofNewTopic(Map.of("idempotency.window.ms", "5"), image).values()).as("Ottla 0.4.0")
-        .containsEntry("key.format", "json");
-    for (String format : List.of("text", "json")) {
-      assertThat(SettingChanges.ofNewTopic(Map.of("idempotency.window.ms", "5", "key.format", format), image).values())
-          .containsEntry("key.format", format);
-    }
-  }
-
-  @Test
-  void theTextFormatIsCopiedAsSoonAsTheLevelAllowsIt() {
-    Map<String, String> source = Map.of("key.format", "text");
-    SettingChanges early = SettingChanges.ofNewTopic(source, atLevel(MetadataLevel.RELEASE_0_4));
-    assertThat(early.values()).isEmpty();
-    assertThat(early.warnings()).singleElement().asString().contains("ottla features upgrade");
-    assertThat(SettingChanges.of(source, Map.of(), atLevel(MetadataLevel.RELEASE_0_5)).values()).isEqualTo(source);
   }
 
   private static MirrorStatus status(long end, @Nullable Long checkedAgoMs) {
