@@ -3,6 +3,7 @@ package io.ottla.cluster.mirror;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import io.ottla.broker.boot.TestCertificate;
 import io.ottla.cli.terminal.ExitCode;
 import io.ottla.cluster.kafka.clients.WordCountProcess;
 import io.ottla.cluster.kit.Account;
@@ -19,6 +20,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -32,6 +34,7 @@ class StandbyGuideIT {
   private static final String PASSWORD = "correct-horse-battery";
   private static final Account SHOP = new Account("shop", PASSWORD);
   private static final String APP = "words";
+  private static final String HOLD = "keeps its records for up to retention.queue.grace.ms";
   private static final String RETURN = "Make the old cluster the standby";
 
   @RegisterExtension
@@ -69,7 +72,7 @@ class StandbyGuideIT {
   private static ClusterHarness secured() {
     return ClusterHarness.combined(1).asOttlaUpDoes().withKafka().with("min.insync.replicas", "1")
         .with("authentication.mechanisms", "basic").with("authorizer", "acl").with("super.users", "User:admin")
-        .with("group.initial.rebalance.delay.ms", "0");
+        .with("group.initial.rebalance.delay.ms", "0").with("log.cleaner.backoff.ms", "200");
   }
 
   @Test
@@ -83,6 +86,8 @@ class StandbyGuideIT {
       connect(guide, west, east);
       guide.replace("mirror.password", password());
       guide.replace("/backups", home);
+      TestCertificate.of("ca").writeTo(home);
+      guide.replace("ca.crt", home.resolve("tls.crt"));
       useEast(east);
       guide.next("Set up the standby");
       guide.next("Set up the standby");
@@ -90,6 +95,7 @@ class StandbyGuideIT {
       changeEast(east, west);
       guide.next("Schedule backups");
       awaitCopies(east, west);
+      awaitCompaction(west, "from-east");
 
       east.node().kill();
       guide.stopBackground();
@@ -132,6 +138,7 @@ class StandbyGuideIT {
   private void useEast(Site east) throws IOException {
     east.admin().run("users create shop --new-password-file " + password());
     east.admin().run("acls add --allow-principal User:shop --operation All --topic orders --topic sales --group jobs");
+    east.admin().run("acls add --allow-principal User:shop --operation All --topic prices --group reprice");
     east.admin().run("acls add --allow-principal User:shop --operation All --resource-pattern-type prefixed"
         + " --topic words --group words --transactional-id words");
     assertThat(register(east, "sales-value", "")).contains("version 1, id 1");
@@ -144,7 +151,34 @@ class StandbyGuideIT {
     east.admin().run("queues create jobs --topic orders");
     produce(east, "sales", "{\"id\":1}");
     order(east, 1, 2, 3);
-    assertThat(work(east, "--max 2")).containsExactly(1, 2);
+    assertThat(work(east, "jobs --max 2")).containsExactly(1, 2);
+    for (String topic : List.of("prices", "stock")) {
+      east.admin().run("topics create " + topic + " --partitions 1 --config cleanup.policy=compact"
+          + " --config segment.bytes=1024 --config flush.messages=1");
+    }
+    east.admin().run("queues create reprice --topic prices");
+    List.of("prices", "stock").forEach(topic -> fillWithOneKey(east, topic));
+  }
+
+  /** Produces eight records, each of which fills a segment. */
+  private static void fillWithOneKey(Site site, String topic) {
+    IntStream.rangeClosed(1, 8)
+        .forEach(number -> site.mirrors().ok("POST", "/topics/" + topic + "/records?key_field=sku",
+            Map.of("sku", "pen", "number", number, "padding", "x".repeat(600))));
+  }
+
+  /** The standby compacts a topic without a queue, and reports that it keeps the records of the other one. */
+  private static void awaitCompaction(Site standby, String mirror) {
+    Waiting.until("the topic without a queue is compacted", MirrorApi.LIMIT, () -> {
+      Waiting.pause(200);
+      return standby.mirrors().ok("GET", "/topics/stock/partitions/0/records?offset=0", null).size() < 8;
+    });
+    assertThat(warnings(standby, mirror, "stock")).doesNotContain(HOLD);
+    assertThat(warnings(standby, mirror, "prices")).contains(HOLD);
+  }
+
+  private static String warnings(Site site, String mirror, String topic) {
+    return site.mirrors().ok("GET", "/mirrors/" + mirror + "/topics/" + topic, null).path("warnings").toString();
   }
 
   /** The running import and the mirror pick up a new schema version and the application's internal topics. */
@@ -181,7 +215,9 @@ class StandbyGuideIT {
     assertThat(register(west, "refunds-value", ",{\"name\":\"reason\",\"type\":\"string\"}")).contains("id 100000");
     produce(west, "sales", "{\"id\":3}");
     order(west, 4, 5, 6, 7);
-    assertThat(work(west, "--max 3")).containsExactly(3, 4, 5);
+    assertThat(work(west, "jobs --max 3")).containsExactly(3, 4, 5);
+    assertThat(warnings(west, "from-east", "prices")).contains("flush.messages=1").doesNotContain(HOLD);
+    assertThat(work(west, "reprice --max 3")).containsExactly(1, 2, 3);
     write(west, "do be do");
     count(west);
   }
@@ -200,6 +236,7 @@ class StandbyGuideIT {
         .contains("The source no longer has its last records");
     east.admin().run("topics delete " + repartition + " --yes");
     guide.next(RETURN);
+    guide.next(RETURN);
   }
 
   /** Deletes the processed records of a repartition topic, as Streams does at intervals. */
@@ -217,7 +254,10 @@ class StandbyGuideIT {
     assertThat(post(west, "orders", "application/json", "{\"order\":0}")).startsWith("409 ");
 
     order(east, 8);
-    assertThat(work(east, "--until-empty")).containsExactly(6, 7, 8);
+    assertThat(work(east, "jobs --until-empty")).containsExactly(6, 7, 8);
+    assertThat(work(east, "reprice --until-empty")).containsExactly(4, 5, 6, 7, 8);
+    assertThat(east.mirrors().ok("GET", "/queues/reprice", null).findValues("lost")).isNotEmpty()
+        .allMatch(lost -> lost.asLong() == 0);
     assertThat(east.user().run("consume sales --from-beginning --values").lines()).contains("{\"id\":1}",
         "{\"id\":2,\"note\":\"rush\"}", "{\"id\":3,\"note\":\"\"}");
     assertThat(register(east, "returns-value", ",{\"name\":\"item\",\"type\":\"long\"}")).contains("id 100001");
@@ -252,11 +292,11 @@ class StandbyGuideIT {
     }
   }
 
-  /** Returns the orders that a worker of the queue receives. */
-  private List<Integer> work(Site site, String limit) throws IOException {
+  /** Returns the numbers in the records that a worker of a queue receives. */
+  private List<Integer> work(Site site, String queueAndLimit) throws IOException {
     Path done = Files.writeString(home.resolve("done"), "");
     Path worker = Files.writeString(home.resolve("worker.sh"), "{ tr -dc 0-9; echo; } >>'" + done + "'");
-    site.user().run("work jobs " + limit + " -- sh " + worker);
+    site.user().run("work " + queueAndLimit + " -- sh " + worker);
     return Files.readAllLines(done).stream().map(Integer::valueOf).toList();
   }
 
