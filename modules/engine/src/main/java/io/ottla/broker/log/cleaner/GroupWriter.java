@@ -11,7 +11,8 @@ import java.nio.ByteBuffer;
 /**
  * Writes the compacted batches of a group of segments into one new segment. Each run of removed batches is replaced by
  * one empty placeholder batch (a <i>vacancy</i>) per leader epoch, so that offsets stay contiguous and epochs keep
- * their start offsets. An instance is used once, by one thread.
+ * their start offsets. A mirror's {@link BatchCleaning#hidden} placeholders stay hidden at the end of a run, because
+ * some Kafka clients need a control record to reach the end of a log. An instance is used once, by one thread.
  */
 final class GroupWriter {
   private final Segment target;
@@ -19,6 +20,8 @@ final class GroupWriter {
   private final int indexIntervalBytes;
   private long vacantFrom = -1;
   private long vacantTo = -1;
+  /** The start of the hidden offsets with which the run ends, or the offset after the run. */
+  private long hiddenFrom;
   private int vacantEpoch;
 
   GroupWriter(Segment target, RecordFilter filter, int indexIntervalBytes) {
@@ -39,14 +42,23 @@ final class GroupWriter {
     }
     if (vacantFrom < 0) {
       vacantFrom = batch.baseOffset();
+      hiddenFrom = vacantFrom;
       vacantEpoch = batch.partitionLeaderEpoch();
     }
     vacantTo = batch.lastOffset();
+    if (!BatchCleaning.isHidden(batch.bytes(), 0)) {
+      hiddenFrom = batch.nextOffset();
+    }
   }
 
   private void writeVacancy() throws IOException {
     if (vacantFrom >= 0) {
-      append(BatchCleaning.vacancy(vacantFrom, vacantTo, vacantEpoch));
+      if (vacantFrom < hiddenFrom) {
+        append(BatchCleaning.vacancy(vacantFrom, hiddenFrom - 1, vacantEpoch));
+      }
+      if (hiddenFrom <= vacantTo) {
+        append(BatchCleaning.hidden(hiddenFrom, vacantTo, vacantEpoch));
+      }
       vacantFrom = -1;
     }
   }

@@ -5,9 +5,12 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.ottla.broker.log.Batches;
 import io.ottla.broker.mirror.LeaderLog;
 import io.ottla.broker.partition.CompactedReplicas;
+import io.ottla.common.record.BatchCleaning;
 import io.ottla.common.record.Compression;
 import io.ottla.common.record.Expansion;
+import io.ottla.common.record.RecordBatches;
 import io.ottla.common.record.TimestampRules;
+import io.ottla.common.record.TransactionMarker;
 import java.nio.ByteBuffer;
 import java.util.List;
 import java.util.stream.LongStream;
@@ -90,6 +93,22 @@ class PartitionMirrorTest {
     assertThat(copy.progress().diverged()).isTrue();
     copy.interrupt();
     assertThat(next()).isEqualTo(PartitionMirror.WAIT);
+  }
+
+  @Test
+  void aCompactedCopyStillEndsWithAHiddenMarker() {
+    receive(1, 6, batch(0, "a=1"), marker(1), batch(2, "a=2"), marker(3), batch(4, "a=3"), marker(5));
+    replicas.replicate();
+    for (int pass = 0; pass < 2; pass++) {
+      replicas.compact();
+      assertThat(RecordBatches.verified(replicas.leader().read(0, 1_000)))
+          .map(one -> one.lastOffset() + (BatchCleaning.isHidden(one.bytes(), 0) ? " hidden" : " " + one.count()))
+          .containsExactly("2 0", "3 hidden", "4 1", "5 hidden");
+    }
+  }
+
+  private static ByteBuffer marker(long offset) {
+    return Batches.stamped(new TransactionMarker(9, (short) 0, 0, 1, true).toBatch(Batches.NOW), offset, 50);
   }
 
   private void receiveNothing(long nowMs, long highWatermark) {
