@@ -108,7 +108,7 @@ public record StoredBatches(ByteBuffer batches, long end, boolean hasRecords, bo
       boolean isVisible = BatchFormat.hasData(in, at) && !isAborted;
       // An invalid batch proves no gap, so it is parsed first.
       ImportedBatch records = isVisible && base < limit
-          ? new ImportedBatch(in.slice(at, BatchFormat.sizeInBytes(in, at)), expansion)
+          ? ImportedBatch.of(in.slice(at, BatchFormat.sizeInBytes(in, at)), expansion)
           : null;
       if (base > out.end()) {
         hasGap = true;

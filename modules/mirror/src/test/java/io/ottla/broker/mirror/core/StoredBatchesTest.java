@@ -25,7 +25,9 @@ import java.util.function.IntFunction;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.EnumSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 class StoredBatchesTest {
   private static final long LEADER_TIME = Batches.NOW + 5;
@@ -142,13 +144,37 @@ class StoredBatchesTest {
     assertThat(RecordBatches.verified(stored(0, wrong).batches()).getFirst().maxTimestamp()).isEqualTo(Batches.NOW);
   }
 
+  @ParameterizedTest
+  @ValueSource(ints = {0x80, 0x0100, BatchFormat.GUARDED_BIT, 0xFF80})
+  void attributesThatKafkaIgnoresAreCleared(int attributes) {
+    BatchBuilder builder = new BatchBuilder(0);
+    builder.add(Batches.NOW, null, new byte[1], List.of(new Header("h", new byte[1])));
+    for (ByteBuffer plain : List.of(plain(0, "a=1"), at(0, builder.build(Compression.NONE)))) {
+      ByteBuffer odd = resealed(Batches.join(plain.duplicate()).putShort(BatchFormat.ATTRIBUTES, (short) attributes));
+      assertThat(stored(0, odd).batches()).isEqualTo(stored(0, plain).batches());
+    }
+  }
+
+  @ParameterizedTest
+  @CsvSource({"0, 0, 0", "1, 2, 3", "2, 1, 0", "-1, 0, 1", "0, 2, 2"})
+  void recordsWithWrongOffsetsGetThoseThatTheirProducerWasTold(int first, int second, int third) {
+    ByteBuffer right = plain(7, "a=1", "b=2", "c=3");
+    ByteBuffer wrong = Batches.join(right.duplicate());
+    int recordBytes = (right.remaining() - BatchFormat.RECORDS) / 3;
+    int[] deltas = {first, second, third};
+    for (int i = 0; i < deltas.length; i++) { // after the size, the attributes and the timestamp, in zigzag encoding
+      wrong.put(BatchFormat.RECORDS + i * recordBytes + 3, (byte) ((deltas[i] << 1) ^ (deltas[i] >> 31)));
+    }
+    assertThat(records(stored(7, resealed(wrong).duplicate()).batches())).isEqualTo(records(right));
+    assertThat(records(stored(8, wrong).batches())).isEqualTo(records(right).subList(1, 3));
+  }
+
   @Test
   void anInvalidBatchEndsTheResultAndProvesNoGap() {
     ByteBuffer flipped = plain(5, "b=2");
     flipped.put(flipped.limit() - 2, (byte) 'x');
     for (ByteBuffer invalid : List.of(flipped, resealed(plain(5, "b=2", "c=3").putInt(BatchFormat.COUNT, 1)),
-        resealed(plain(5, "b=2").putShort(BatchFormat.ATTRIBUTES, (short) BatchFormat.GUARDED_BIT)),
-        resealed(plain(5, "b=2").putShort(BatchFormat.ATTRIBUTES, (short) 0x0100)))) {
+        resealed(plain(5, "b=2").putShort(BatchFormat.ATTRIBUTES, (short) 7)))) {
       assertThat(layout(stored(0, plain(0, "a=1"), invalid.duplicate()))).containsExactly("0-0 records");
       assertThatThrownBy(stored(1, invalid)::requireValidStart).hasMessageContaining("offset 1 cannot be stored");
     }
