@@ -5,10 +5,12 @@ import java.util.HashMap;
 import java.util.Map;
 import java.util.Objects;
 import java.util.function.Function;
+import javax.security.auth.login.LoginException;
 import org.apache.kafka.clients.ClientUtils;
 import org.apache.kafka.common.KafkaException;
 import org.apache.kafka.common.config.AbstractConfig;
 import org.apache.kafka.common.config.ConfigDef;
+import org.apache.kafka.common.config.ConfigException;
 import org.apache.kafka.common.config.SaslConfigs;
 import org.apache.kafka.common.memory.MemoryPool;
 import org.apache.kafka.common.network.ChannelBuilder;
@@ -16,6 +18,7 @@ import org.apache.kafka.common.network.ChannelMetadataRegistry;
 import org.apache.kafka.common.network.KafkaChannel;
 import org.apache.kafka.common.security.JaasContext;
 import org.apache.kafka.common.security.auth.SecurityProtocol;
+import org.apache.kafka.common.security.oauthbearer.OAuthBearerLoginModule;
 import org.apache.kafka.common.utils.Time;
 import org.apache.kafka.common.utils.internals.LogContext;
 import org.jspecify.annotations.Nullable;
@@ -60,12 +63,32 @@ final class SourceChannels implements ChannelBuilder {
     }
     try {
       sasl = protocol.startsWith("SASL_") ? buildSasl(protocol, settings.properties()) : null;
-    } catch (RuntimeException e) {
+    } catch (RuntimeException | LinkageError e) {
       transport.close();
-      // The JAAS parser's messages quote parts of the password.
       throw SourceErrors.of("The SASL settings of source " + settings.name() + " are invalid, or their login has "
-          + "failed. Check sasl.mechanism, and the module, quotes and final semicolon of sasl.jaas.config.");
+          + "failed. " + saslProblem(e, settings.properties()));
     }
+  }
+
+  /** Quotes only the messages about settings. Those of the JAAS parser contain parts of the password. */
+  private static String saslProblem(Throwable failure, Map<String, String> properties) {
+    for (Throwable cause = failure; cause != null; cause = cause.getCause()) {
+      String message = String.valueOf(cause.getMessage());
+      if (cause instanceof ConfigException) {
+        return message;
+      }
+      if (cause instanceof NoClassDefFoundError) {
+        return "They need the class " + message + ", which the broker does not include.";
+      }
+      if (cause instanceof LoginException && usesOAuth(properties)) {
+        return OAuthLogins.describe(message);
+      }
+    }
+    return "Check sasl.mechanism, and the module, quotes and final semicolon of sasl.jaas.config.";
+  }
+
+  private static boolean usesOAuth(Map<String, String> properties) {
+    return OAuthBearerLoginModule.OAUTHBEARER_MECHANISM.equals(properties.get(SaslConfigs.SASL_MECHANISM));
   }
 
   static boolean isSetting(String key) {
@@ -82,7 +105,8 @@ final class SourceChannels implements ChannelBuilder {
   }
 
   private static ChannelBuilder buildSasl(String protocol, Map<String, String> properties) {
-    AbstractConfig config = new AbstractConfig(SETTINGS, properties, false);
+    AbstractConfig config =
+        new AbstractConfig(SETTINGS, usesOAuth(properties) ? OAuthLogins.prepare(properties) : properties, false);
     ChannelBuilder builder = new BoundedSaslChannels(SecurityProtocol.forName(protocol),
         config.getString(SaslConfigs.SASL_MECHANISM), JaasContext.loadClientContext(config.values()));
     builder.configure(config.values());

@@ -21,6 +21,7 @@ import java.util.Map;
 import java.util.Properties;
 import java.util.Set;
 import java.util.regex.Pattern;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /** Reads the files in {@code mirror.sources.dir}. No error contains a value, because any line may be a secret. */
@@ -28,7 +29,8 @@ public final class SourceFiles {
   private static final int MAX_BYTES = 1024 * 1024;
   private static final String BOOTSTRAP = "bootstrap.servers";
   private static final Set<String> PROTOCOLS = Set.of("PLAINTEXT", "SSL", "SASL_PLAINTEXT", "SASL_SSL");
-  private static final List<String> STORES = List.of("ssl.truststore.location", "ssl.keystore.location");
+  private static final List<String> FILES =
+      Stream.concat(Stream.of("ssl.truststore.location", "ssl.keystore.location"), OAuthLogins.FILES.stream()).toList();
   private static final Pattern JOINED_SETTING = Pattern.compile("(ssl|sasl)\\.[a-z.]{1,80}\\s*=");
 
   private final @Nullable Path directory;
@@ -55,15 +57,15 @@ public final class SourceFiles {
     properties.put("security.protocol", protocol);
     properties.forEach((key, value) -> requireEffective(file, key, value, protocol));
     List<Long> versions = new ArrayList<>();
-    for (String store : STORES) {
-      String location = properties.get(store);
+    for (String key : FILES) {
+      String location = properties.get(key);
       if (location != null) {
         try {
           Path path = directory.resolve(location);
           versions.add(Files.getLastModifiedTime(path).toMillis());
-          properties.put(store, path.toString());
+          properties.put(key, path.toString());
         } catch (IOException | InvalidPathException e) {
-          throw SourceErrors.of("In " + file + ", " + store + " names a file that this broker cannot read.");
+          throw SourceErrors.of("In " + file + ", " + key + " names a file that this broker cannot read.");
         }
       }
     }

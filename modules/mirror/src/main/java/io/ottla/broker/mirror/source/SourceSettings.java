@@ -8,7 +8,7 @@ import java.util.Map;
  * The contents of a source's file.
  *
  * @param properties Kafka's client settings, which include credentials
- * @param fileVersions the modification times of the key and trust stores, so that a renewal changes this value
+ * @param fileVersions the modification times of the files that it names, so that a renewal changes this value
  */
 public record SourceSettings(String name, List<HostAndPort> bootstrap, Map<String, String> properties,
     List<Long> fileVersions) {
