@@ -36,7 +36,8 @@ class MirrorSimulationTest {
     CHECKS_ONLY_THE_END_OFFSET,
     TRUSTS_A_LOW_HIGH_WATERMARK,
     COPIES_ABORTED_RECORDS,
-    SKIPS_TO_THE_HIGH_WATERMARK
+    SKIPS_TO_THE_HIGH_WATERMARK,
+    SKIPS_AN_EMPTY_END_WITHOUT_ACCEPTANCE
   }
 
   @Tag("simulation")
@@ -66,6 +67,7 @@ class MirrorSimulationTest {
     private PartitionMirror copy;
     private int localEpoch;
     private int knownEpoch;
+    private long nowMs = Batches.NOW;
     /** The local records when the source lost its tail, or null. */
     private @Nullable NavigableMap<Long, String> beforeLoss;
 
@@ -92,8 +94,18 @@ class MirrorSimulationTest {
         history.addAll(source.records().entrySet());
       }
       history.addAll(source.records().entrySet());
+      if (compacts) {
+        source.withheld = random.nextInt(12);
+        if (random.nextBoolean()) {
+          source.endWithoutBatch();
+        }
+      }
       for (int step = 0; step < 200 && !copy.progress().diverged() && !isComplete(); step++) {
         replicas.replicate();
+        nowMs += 1_000;
+        if (copy.progress().emptyFrom() >= 0 && source.withheld == 0) { // the operator has checked the source
+          copy.acceptEmptyEnd(source.end());
+        }
         fetch(() -> {});
       }
       replicas.replicate();
@@ -202,7 +214,10 @@ class MirrorSimulationTest {
     /** A stale high watermark at the log start can be inside a batch. The copy must reject that batch, and retry. */
     private void apply(long offset, Fetched fetched) {
       try {
-        copy.onFetched(offset, fetched, Batches.NOW, EXPANSION);
+        copy.onFetched(offset, fetched, nowMs, EXPANSION);
+        if (!fetched.batches().hasRemaining()) {
+          copy.onEmptyResponse(offset, nowMs);
+        }
       } catch (OttlaException e) {
         if (e.code() != ErrorCode.CORRUPT_BATCH || fetched.highWatermark() > fetched.logStart()) {
           throw e;
@@ -221,6 +236,11 @@ class MirrorSimulationTest {
           if (bug != Bug.NO_CHECK_AFTER_A_LEADER_CHANGE) {
             super.interrupt();
           }
+        }
+
+        @Override
+        boolean isAccepted(long stableEnd) {
+          return bug == Bug.SKIPS_AN_EMPTY_END_WITHOUT_ACCEPTANCE || super.isAccepted(stableEnd);
         }
 
         @Override

@@ -32,6 +32,10 @@ final class ModelSource {
   private long start;
   /** The high watermark that a restarted leader reports until its followers have fetched. */
   private long staleEnd = Long.MAX_VALUE;
+  /** The log end, if compaction has removed the last batch. */
+  private long emptyEnd;
+  /** How many of the next responses lack their records, as while a tiered source downloads them. */
+  int withheld;
   int leaderEpoch;
 
   /** @param records null for a marker */
@@ -58,7 +62,7 @@ final class ModelSource {
   }
 
   long end() {
-    return log.isEmpty() ? 0 : log.getLast().next();
+    return Math.max(emptyEnd, log.isEmpty() ? 0 : log.getLast().next());
   }
 
   long highWatermark() {
@@ -149,6 +153,11 @@ final class ModelSource {
     }
   }
 
+  /** Writes a batch and compacts it away, without leaving a header, as Redpanda does with a last tombstone. */
+  void endWithoutBatch() {
+    emptyEnd = end() + 1 + random.nextInt(3);
+  }
+
   static Map<String, Long> latestOffsets(NavigableMap<Long, String> records) {
     Map<String, Long> latest = new HashMap<>();
     records.forEach((offset, record) -> latest.put(record.substring(0, record.indexOf('=')), offset));
@@ -171,6 +180,10 @@ final class ModelSource {
       return null;
     }
     long limit = stableEnd();
+    if (withheld > 0) {
+      withheld--;
+      return new Fetched(ByteBuffer.allocate(0), List.of(), start, limit, highWatermark());
+    }
     List<Entry> readable = log.stream().filter(entry -> entry.next() > offset && entry.base() < limit).toList();
     ByteBuffer batches =
         Batches.join(readable.stream().map(entry -> entry.batch.duplicate()).toArray(ByteBuffer[]::new));
