@@ -178,9 +178,14 @@ final class SourceClient implements AutoCloseable {
     NodeApiVersions supported = versions.get(connection.id());
     ApiVersionsResponseData.ApiVersion fetch = supported == null ? null : supported.apiVersion(ApiKeys.FETCH);
     String clusterId = response.clusterId();
-    if (fetch == null || fetch.maxVersion() < OLDEST_FETCH_VERSION || clusterId == null || clusterId.isEmpty()
+    if (supported == null || fetch == null || fetch.maxVersion() < OLDEST_FETCH_VERSION || clusterId == null
+        || clusterId.isEmpty()
         || clusterId.length() > MAX_CLUSTER_ID_LENGTH) {
       throw connection.unsupported();
+    }
+    if (supported.apiVersion(ApiKeys.DESCRIBE_CONFIGS) == null) {
+      throw connection.error("does not support the request DescribeConfigs, so the retention of its topics is "
+          + "unknown. Copy its records with a consumer and a producer instead.");
     }
     if (clusterId.equals(context.localClusterId().get())) {
       throw connection.error("has the id of this cluster. A cluster cannot mirror itself.");

@@ -78,6 +78,7 @@ final class FakeBroker implements AutoCloseable {
         ApiKeys.SASL_HANDSHAKE, 1, ApiKeys.SASL_AUTHENTICATE, 0));
   }
 
+  /** @param newestVersion -1 if the broker lacks the request */
   void limit(ApiKeys api, int newestVersion) {
     newestVersions.put(api, newestVersion);
   }
@@ -174,7 +175,7 @@ final class FakeBroker implements AutoCloseable {
 
   private ApiVersionsResponseData versions() {
     ApiVersionsResponseData response = new ApiVersionsResponseData();
-    ApiKeys.clientApis().forEach(api -> response.apiKeys()
+    ApiKeys.clientApis().stream().filter(api -> newestVersion(api) >= 0).forEach(api -> response.apiKeys()
         .add(new ApiVersionsResponseData.ApiVersion().setApiKey(api.id).setMaxVersion(newestVersion(api))));
     return response;
   }

@@ -42,6 +42,7 @@ import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.protocol.Errors;
 import org.apache.kafka.common.record.internal.MemoryRecords;
 import org.apache.kafka.common.record.internal.SimpleRecord;
+import org.apache.kafka.common.requests.DescribeConfigsResponse.ConfigSource;
 import org.apache.kafka.common.requests.FetchRequest;
 import org.apache.kafka.common.requests.ListOffsetsRequest;
 import org.apache.kafka.common.requests.MetadataRequest;
@@ -113,13 +114,16 @@ class SourceTest {
         .setResults(List.of(new DescribeConfigsResponseData.DescribeConfigsResult().setResourceName(TOPIC)
             .setConfigs(List.of(new DescribeConfigsResourceResult().setName("retention.ms").setValue("-1"),
                 new DescribeConfigsResourceResult().setName("retention.bytes").setValue(null),
+                new DescribeConfigsResourceResult().setName("flush.messages").setValue("1")
+                    .setConfigSource(ConfigSource.TOPIC_CONFIG.id()),
                 new DescribeConfigsResourceResult().setName("min.insync.replicas").setValue("3"))))));
     serveAcls(Errors.SECURITY_DISABLED);
     Source source = open(PLAINTEXT);
     Partition partition = partition(source);
 
     assertThat(source.logs().highWatermarks(List.of(partition)).of(partition)).isEqualTo(5_000_000_000L);
-    assertThat(source.settings(List.of(TOPIC)).topics()).isEqualTo(Map.of(TOPIC, Map.of("retention.ms", "-1")));
+    assertThat(source.settings(List.of(TOPIC)).topics())
+        .isEqualTo(Map.of(TOPIC, Map.of("retention.ms", "-1", "flush.messages", "1")));
     assertThat(source.acls()).isEmpty();
     // An open transaction must count towards the end, so that it blocks a promotion.
     assertThat(broker.requests(ListOffsetsRequest.class).getFirst().isolationLevel())
@@ -194,6 +198,13 @@ class SourceTest {
     broker.limit(ApiKeys.METADATA, metadataVersion);
 
     assertRejected(() -> open(PLAINTEXT).metadata(null)).hasMessageContaining("Kafka 2.1 or newer");
+  }
+
+  @Test
+  void rejectsABrokerThatCannotReportItsRetention() {
+    broker.limit(ApiKeys.DESCRIBE_CONFIGS, -1);
+
+    assertRejected(() -> open(PLAINTEXT).metadata(List.of())).hasMessageContaining("request DescribeConfigs");
   }
 
   /** KAFKA-4090: read as a size, the first four bytes of these protocols announce hundreds of megabytes. */
