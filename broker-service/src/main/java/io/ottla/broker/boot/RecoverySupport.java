@@ -57,7 +57,7 @@ final class RecoverySupport {
     fence.belongTo(clusterId, latest.seen(), latest.id());
   }
 
-  /** Returns this broker's newest stored image, which a recovered controller compares with its source, or null. */
+  /** Returns this broker's newest stored image, which the controller compares with its metadata, or null. */
   static @Nullable StoredCopy newestCopy(String clusterId, List<LogDir> dirs) {
     return dirs.stream().flatMap(dir -> files(dir, clusterId).describe(dir.manifest().recoveryEpochs().seen() > 0)
         .stream()).max(Comparator.comparing(StoredCopy::version)).orElse(null);
@@ -76,7 +76,8 @@ final class RecoverySupport {
         files.keepBefore(epoch);
       }
       dir.manifest().storeRecoveryEpochs(epoch, 0, fence.id());
-      writers.add(new ImageWriter(dir, files::write, this::currentImage, session::leaseValid, clock));
+      writers.add(new ImageWriter(dir, image -> files.write(image, catalog.checksumOf(image)), this::currentImage,
+          session::leaseValid, clock));
     }
     writers.forEach(ImageWriter::start);
   }

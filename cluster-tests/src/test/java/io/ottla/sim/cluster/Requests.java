@@ -47,12 +47,14 @@ final class Requests {
   }
 
   static Service<Answer<RegisterBrokerResponse>> register(SimController at, RegisterBrokerRequest request) {
-    return to -> answer(to, () -> at.controller().register(CommandsOf.register(request)),
+    return to -> answer(to, () -> at.controller().checkHistory(CommandsOf.register(request), request.copy())
+        .thenCompose(_ -> at.controller().register(CommandsOf.register(request))),
         done -> new RegisterBrokerResponse(SimCluster.CLUSTER, done.brokerEpoch()));
   }
 
   static Service<Answer<HeartbeatResponse>> heartbeat(SimController at, HeartbeatRequest request) {
-    return to -> answer(to, () -> at.controller().heartbeat(CommandsOf.heartbeat(request), at.clock().millis())
+    return to -> answer(to, () -> at.controller().checkHistory(request)
+        .thenCompose(_ -> at.controller().heartbeat(CommandsOf.heartbeat(request), at.clock().millis()))
         .thenApply(beat -> {
           if (request.disk() != null) {
             at.controller().reportDisk(request.brokerId(), request.brokerEpoch(), request.disk());
@@ -99,7 +101,8 @@ final class Requests {
     MetadataPage answer = new MetadataPage(controller.identity().clusterId(),
         status == null ? 0 : status.quorum().term(), page.endIndex(), page.logStartIndex(),
         status != null && status.quorum().leader() != null, page.entries().stream()
-            .map(entry -> new MetadataPage.Entry(entry.index(), entry.term(), entry.json())).toList());
+            .map(entry -> new MetadataPage.Entry(entry.index(), entry.term(), entry.json())).toList(),
+        page.previous());
     return new Metadata(answer, page.snapshotRequired() ? newest(controller) : null);
   }
 

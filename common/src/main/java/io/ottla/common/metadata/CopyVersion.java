@@ -5,8 +5,9 @@ import java.util.Comparator;
 /**
  * Orders the copies of one cluster's metadata, so that the greatest is the one to recover from.
  *
- * @param basis the source of an unfinished recovery, and otherwise equal to {@code position}. It takes precedence,
- *     because a recovery from an outdated copy must not count as newer than the copies whose changes it lacks
+ * @param basis the source of an unfinished recovery, and otherwise equal to {@code position}, unless the copy is
+ *     {@link #outdated}. It takes precedence, because a recovery from an outdated copy must not count as newer than
+ *     the copies whose changes it lacks
  * @param position the copy's last entry
  */
 public record CopyVersion(Position basis, Position position) implements Comparable<CopyVersion> {
@@ -29,6 +30,19 @@ public record CopyVersion(Position basis, Position position) implements Comparab
   }
 
   public static CopyVersion of(MetadataImage image) {
+    CopyVersion version = ofUnmarked(image);
+    return LostHistory.isMarked(image) ? version.outdated() : version;
+  }
+
+  /**
+   * Returns the version of a copy with the mark of {@link LostHistory}. It ranks below the unmarked copies, although a
+   * restored controller usually has a higher term than the brokers.
+   */
+  public CopyVersion outdated() {
+    return new CopyVersion(new Position(basis.recoveryEpoch(), 0, 0), position);
+  }
+
+  private static CopyVersion ofUnmarked(MetadataImage image) {
     Position position = new Position(QuorumRecovery.epoch(image), image.term(), image.index());
     RecoverySource source = RecoverySource.of(image).filter(_ -> QuorumRecovery.inProgress(image)).orElse(null);
     if (source != null && !QuorumRecovery.hasBrokerJoined(image)) {

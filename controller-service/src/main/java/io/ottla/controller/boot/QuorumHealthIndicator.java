@@ -1,5 +1,6 @@
 package io.ottla.controller.boot;
 
+import io.ottla.common.metadata.LostHistory;
 import io.ottla.controller.raft.QuorumReport;
 import io.ottla.controller.raft.ReplicaKey;
 import io.ottla.controller.raft.Role;
@@ -64,6 +65,10 @@ public final class QuorumHealthIndicator implements HealthIndicator {
     health.withDetail("role", quorum.role().name()).withDetail("term", quorum.term())
         .withDetail("commitIndex", quorum.commitIndex()).withDetail("appliedIndex", now.appliedIndex());
     now.leaderAddress().ifPresent(leader -> health.withDetail("leader", leader.nodeId()));
+    Optional<String> lostHistory = LostHistory.problem(now.image());
+    if (lostHistory.isPresent()) {
+      return health.withDetail("detail", lostHistory.get()).down().build();
+    }
     Optional<ReplicaKey> lost = lostDirectory(quorum);
     if (lost.isPresent()) {
       return health.withDetail("detail", remedy(quorum, lost.get())).outOfService().build();

@@ -1,6 +1,7 @@
 package io.ottla.controller.boot;
 
 import io.ottla.common.metadata.CopyVersion;
+import io.ottla.common.metadata.LostHistory;
 import io.ottla.common.metadata.MetadataImage;
 import io.ottla.common.metadata.QuorumRecovery;
 import io.ottla.common.metadata.RecoverySource;
@@ -108,7 +109,9 @@ public final class RecoveryTool {
         rows.add(row(copy));
         CopyVersion version = CopyVersion.of(copy.image());
         versions.put(copy.path(), version);
-        if (version.basis().recoveryEpoch() < copy.recoveryEpoch()) {
+        if (LostHistory.isMarked(copy.image())) {
+          err.println("Note: " + copy.path() + " lacks committed changes that a broker has, so it ranks last.");
+        } else if (version.basis().recoveryEpoch() < copy.recoveryEpoch()) {
           err.println("Note: " + copy.path() + " belongs to an unfinished recovery, so it ranks as its source ("
               + version.basis().describe() + ").");
         }
@@ -223,7 +226,7 @@ public final class RecoveryTool {
     }
     RecoveryTarget target = RecoveryTarget.of(source, to == null ? source.path() : Path.of(to), voter);
     Optional<String> obstacle = (ignoreRunning ? Optional.<String>empty() : runningNodes(source, running))
-        .or(() -> ignoreNewer ? Optional.empty() : newerController(source, running));
+        .or(() -> ignoreNewer ? Optional.empty() : newerController(source, running).or(() -> newerBroker(source)));
     if (accepted && obstacle.isPresent()) {
       throw new RecoveryException(Kind.CONFLICT, obstacle.get());
     }
@@ -250,8 +253,8 @@ public final class RecoveryTool {
     List<String> names = nodes.entrySet().stream().map(node -> node.getKey() + node.getValue()).toList();
     return names.isEmpty() ? Optional.empty()
         : Optional.of("these nodes still respond: " + String.join(", ", names) + ". If `ottla quorum status` shows a "
-            + "leader, the quorum needs no recovery. Otherwise, stop all nodes, and repeat the command. If a node "
-            + "cannot be stopped, or another program has its address, add --ignore-running-nodes");
+            + "leader and no error, the quorum needs no recovery. Otherwise, stop all nodes, and repeat the command. "
+            + "If a node cannot be stopped, or another program has its address, add --ignore-running-nodes");
   }
 
   private static Optional<String> newerController(MetadataCopy source, List<Running> running) {
@@ -262,6 +265,12 @@ public final class RecoveryTool {
             + ") than " + source.path() + " (index " + source.image().index() + "). If the quorum has a leader, it "
             + "needs no recovery. Otherwise, stop all nodes, and compare their copies with `ottla quorum inspect`. To "
             + "lose the newer changes, add --ignore-newer-copies");
+  }
+
+  private static Optional<String> newerBroker(MetadataCopy source) {
+    return !LostHistory.isMarked(source.image()) ? Optional.empty()
+        : Optional.of(source.path() + " lacks committed changes that a broker has. Find the newest copy in the "
+            + "brokers' directories with `ottla quorum inspect`. To lose those changes, add --ignore-newer-copies");
   }
 
   private static @Nullable String takeValue(List<String> arguments, String option) {

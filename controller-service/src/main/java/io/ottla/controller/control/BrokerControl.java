@@ -152,10 +152,7 @@ final class BrokerControl {
    * entries explain the unknown data, and the broker keeps and reports it.
    */
   private static boolean holdsOnlyUnknownData(MetadataImage image, RegisterBrokerCommand command) {
-    return QuorumRecovery.epoch(image) == 0 && !command.topicIds().isEmpty()
-        && command.topicIds().stream().allMatch(id -> image.topic(id).isEmpty())
-        && image.brokers().values().stream().flatMap(broker -> broker.directoryIds().stream())
-            .noneMatch(command.directoryIds()::contains);
+    return !command.topicIds().isEmpty() && !HistoryControl.belongsTo(image, command);
   }
 
   private static Optional<Decision<Registered>> rejection(MetadataImage image, ErrorCode code, String message) {

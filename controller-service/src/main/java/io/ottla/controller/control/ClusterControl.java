@@ -4,6 +4,7 @@ import io.ottla.common.error.ErrorCode;
 import io.ottla.common.error.OttlaException;
 import io.ottla.common.id.TopicIdPartition;
 import io.ottla.common.metadata.BrokerRegistration;
+import io.ottla.common.metadata.EntryId;
 import io.ottla.common.metadata.InternalTopic;
 import io.ottla.common.metadata.LeaderRecoveryState;
 import io.ottla.common.metadata.MetadataDelta;
@@ -236,6 +237,11 @@ public class ClusterControl {
   public Decision<RecoveryStatus> finishRecovery() {
     ActiveState active = requireActive();
     return active.recovery.finish(active.speculative);
+  }
+
+  /** Records that a broker has a committed entry which the log lacks. The caller must then append nothing more. */
+  public Decision<Boolean> markLostHistory(int brokerId, EntryId missing) {
+    return HistoryControl.mark(requireActive().speculative, brokerId, missing);
   }
 
   /** Rejects a starting broker whose copy of the metadata has changes that a quorum recovery has lost. */

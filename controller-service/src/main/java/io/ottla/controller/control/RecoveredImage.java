@@ -4,6 +4,7 @@ import io.ottla.common.metadata.BrokerRegistration;
 import io.ottla.common.metadata.ConfigResource;
 import io.ottla.common.metadata.CopyVersion;
 import io.ottla.common.metadata.LeaderRecoveryState;
+import io.ottla.common.metadata.LostHistory;
 import io.ottla.common.metadata.MetadataDelta;
 import io.ottla.common.metadata.MetadataImage;
 import io.ottla.common.metadata.MetadataRecord;
@@ -57,6 +58,7 @@ public final class RecoveredImage {
   static List<MetadataRecord> records(MetadataImage copy, long epoch, long index) {
     List<MetadataRecord> records = new ArrayList<>(Migration.records(copy));
     records.addAll(QuorumRecovery.recordsOfStart(epoch));
+    records.addAll(LostHistory.recordsOfRecovery(copy));
     copy.forEachPartition((topic, number, state) -> records
         .add(new MetadataRecord.PartitionRecord(topic.id(), number, awaitingReports(state, state.leaderEpoch()))));
     // A new registration fences each broker, and invalidates the broker epoch of a process that was left running.

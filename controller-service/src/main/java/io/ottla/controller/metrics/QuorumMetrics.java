@@ -5,6 +5,7 @@ import io.micrometer.core.instrument.Gauge;
 import io.micrometer.core.instrument.MeterRegistry;
 import io.micrometer.core.instrument.Timer;
 import io.ottla.common.metadata.BrokerRegistration;
+import io.ottla.common.metadata.LostHistory;
 import io.ottla.common.metadata.PartitionCounter;
 import io.ottla.common.metadata.PartitionCounter.Condition;
 import io.ottla.controller.raft.QuorumReport;
@@ -96,8 +97,8 @@ public final class QuorumMetrics implements RuntimeObserver {
         one -> snapshot(one, Snapshot::sizeInBytes));
     gauge("ottla.raft.leader", "Node id of the quorum leader known to this controller, or -1 if unknown", status,
         one -> leaderId(one.quorum()));
-    gauge("ottla.controller.active", "1 on the active controller, 0 on the others", status,
-        one -> one.active() ? 1 : 0);
+    gauge("ottla.controller.active", "1 on the active controller while it accepts changes, otherwise 0", status,
+        one -> one.active() && !LostHistory.isMarked(one.image()) ? 1 : 0);
     gauge("ottla.controller.balance.paused", "1 while no replica is moved because more than 40% of the brokers are "
         + "fenced; reported by the active controller", status,
         one -> one.active() ? (one.balancePaused() ? 1 : 0) : Double.NaN);

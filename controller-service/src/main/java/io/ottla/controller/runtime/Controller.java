@@ -2,6 +2,7 @@ package io.ottla.controller.runtime;
 
 import io.ottla.common.error.ErrorCode;
 import io.ottla.common.error.OttlaException;
+import io.ottla.common.metadata.EntryId;
 import io.ottla.common.metadata.MetadataImage;
 import io.ottla.common.process.NodeThreads;
 import io.ottla.common.random.RandomSource;
@@ -17,6 +18,7 @@ import io.ottla.common.wire.admin.UpdateFeaturesResponse.Node;
 import io.ottla.common.wire.broker.AllocateProducerIdsRequest;
 import io.ottla.common.wire.broker.AllocateProducerIdsResponse;
 import io.ottla.common.wire.broker.DiskReport;
+import io.ottla.common.wire.broker.HeartbeatRequest;
 import io.ottla.common.wire.broker.ReportLogsRequest;
 import io.ottla.common.wire.broker.ReportLogsResponse;
 import io.ottla.common.wire.broker.StoredCopy;
@@ -25,6 +27,7 @@ import io.ottla.controller.control.BalanceQuery;
 import io.ottla.controller.control.ClusterControl;
 import io.ottla.controller.control.ControlSettings;
 import io.ottla.controller.control.HeartbeatCommand;
+import io.ottla.controller.control.HistoryControl;
 import io.ottla.controller.control.LogSurvey;
 import io.ottla.controller.control.RegisterBrokerCommand;
 import io.ottla.controller.raft.HardState;
@@ -49,6 +52,7 @@ import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.function.Consumer;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -113,7 +117,7 @@ public final class Controller implements AutoCloseable {
     };
     storage.snapshots().newest().ifPresent(snapshot -> {
       control.load(SnapshotLoop.load(storage.snapshots(), snapshot));
-      publisher.reset(snapshot.id().lastIndex());
+      publisher.reset(EntryId.of(control.committed()));
     });
     this.snapshotLoop = new SnapshotLoop(storage.snapshots(), clock, end);
     this.snapshotThread = NodeThreads.loop("raft-snapshot", snapshotLoop);
@@ -231,6 +235,34 @@ public final class Controller implements AutoCloseable {
   /** Reports that a peer's process appears to have exited; see {@link RaftInput.PeerGone}. */
   public void peerGone(ReplicaKey peer) {
     driver.post(new RaftInput.PeerGone(peer));
+  }
+
+  /** Compares a starting broker's stored metadata with the log. Must succeed before the broker is registered. */
+  public CompletableFuture<Boolean> checkHistory(RegisterBrokerCommand command, @Nullable StoredCopy copy) {
+    return checkHistory(command.brokerId(), copy == null ? null : copy.lastEntry(),
+        image -> HistoryControl.belongsTo(image, command));
+  }
+
+  /**
+   * Compares a running broker's last entry with the log. Must succeed before its heartbeat is handled. A broker with an
+   * unknown id is not compared, because it exits and is checked at its next start.
+   */
+  public CompletableFuture<Boolean> checkHistory(HeartbeatRequest request) {
+    return checkHistory(request.brokerId(), request.lastEntry(), image -> image.broker(request.brokerId()).isPresent());
+  }
+
+  /**
+   * A controller that lags or has been deposed also lacks entries. After a linearizable read that began after the
+   * report, however, this controller has applied every entry that the broker can have received from this quorum.
+   */
+  private CompletableFuture<Boolean> checkHistory(int brokerId, @Nullable EntryId reported,
+      Predicate<MetadataImage> isMember) {
+    if (reported == null || !publisher.lacks(reported)) {
+      return CompletableFuture.completedFuture(true);
+    }
+    return read().thenCompose(image -> isMember.test(image) && publisher.lacks(reported)
+        ? submit((control, _) -> control.markLostHistory(brokerId, reported))
+        : CompletableFuture.completedFuture(true));
   }
 
   public CompletableFuture<RegisterBrokerCommand.Registered> register(RegisterBrokerCommand command) {

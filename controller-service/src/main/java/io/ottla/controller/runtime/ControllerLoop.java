@@ -2,6 +2,7 @@ package io.ottla.controller.runtime;
 
 import io.ottla.common.error.ErrorCode;
 import io.ottla.common.error.OttlaException;
+import io.ottla.common.metadata.LostHistory;
 import io.ottla.common.metadata.MetadataDelta;
 import io.ottla.common.metadata.MetadataImage;
 import io.ottla.common.metadata.MetadataRecord;
@@ -178,6 +179,7 @@ final class ControllerLoop implements RaftListener {
     CompletableFuture<R> future = command.future();
     Decision<R> decision;
     try {
+      requireCompleteHistory();
       decision = call.decide(control, raft.nowMs());
     } catch (OttlaException rejection) {
       future.completeExceptionally(rejection);
@@ -209,6 +211,17 @@ final class ControllerLoop implements RaftListener {
     runPeriodicTasks(raft);
   }
 
+  private void requireCompleteHistory() {
+    LostHistory.problem(control.speculative()).ifPresent(problem -> {
+      throw ErrorCode.WOULD_LOSE_DATA.exception(problem);
+    });
+  }
+
+  private void logLostHistory() {
+    LostHistory.problem(control.speculative())
+        .ifPresent(problem -> LOG.error("event=metadata_history_lost reason=\"{}\"", problem));
+  }
+
   /** Returns whether no leader is known, or this controller is the leader but is not active yet. */
   private static boolean isBetweenLeaders(QuorumReport quorum) {
     ReplicaKey leader = quorum.leader();
@@ -226,6 +239,12 @@ final class ControllerLoop implements RaftListener {
   void changeVoters(RaftAccess raft, VoterChange change, CompletableFuture<Long> future) {
     if (activeTerm == 0) {
       future.completeExceptionally(notController());
+      return;
+    }
+    try {
+      requireCompleteHistory();
+    } catch (OttlaException rejection) {
+      future.completeExceptionally(rejection);
       return;
     }
     switch (raft.changeVoters(change)) {
@@ -267,6 +286,7 @@ final class ControllerLoop implements RaftListener {
     if (outcome instanceof RaftAccess.Proposed.Appended appended) {
       control.appended(appended.index(), activeTerm, records, raft.nowMs());
       decisions.appended(appended.index(), activeTerm, cause);
+      logLostHistory();
     }
     return outcome;
   }
@@ -365,6 +385,7 @@ final class ControllerLoop implements RaftListener {
       control.activate(raft.nowMs());
       activeTerm = due.term();
       LOG.info("event=controller_activated term={} index={}", due.term(), due.index());
+      logLostHistory();
       if (QuorumRecovery.inProgress(control.committed())) {
         LOG.warn("event=quorum_recovery_unfinished remedy=\"retention, compaction and balancing are paused; check "
             + "settings, users and ACLs, and then run `ottla quorum recover --finish`\"");
@@ -395,7 +416,7 @@ final class ControllerLoop implements RaftListener {
    * was paused, these tasks wait until a majority has confirmed this controller's leadership.
    */
   private void runPeriodicTasks(RaftAccess raft) {
-    if (activeTerm == 0 || !raft.report().confirmed()) {
+    if (activeTerm == 0 || !raft.report().confirmed() || LostHistory.isMarked(control.speculative())) {
       return;
     }
     recordContacts();

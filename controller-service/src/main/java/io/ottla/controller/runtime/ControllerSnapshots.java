@@ -2,6 +2,7 @@ package io.ottla.controller.runtime;
 
 import io.ottla.common.error.ErrorCode;
 import io.ottla.common.error.OttlaException;
+import io.ottla.common.metadata.EntryId;
 import io.ottla.common.metadata.MetadataImage;
 import io.ottla.controller.control.ClusterControl;
 import io.ottla.controller.raft.RaftNotice;
@@ -131,7 +132,7 @@ final class ControllerSnapshots {
       loading--;
       if (image.index() > control.committed().index()) { // otherwise, an earlier load already read this snapshot
         control.load(image);
-        publisher.reset(image.index());
+        publisher.reset(EntryId.of(image));
         lastIndex = image.index();
         lastMs = raft.nowMs();
         bytesSince = 0;

@@ -2,11 +2,13 @@ package io.ottla.controller.runtime;
 
 import io.ottla.common.error.ErrorCode;
 import io.ottla.common.error.OttlaException;
+import io.ottla.common.metadata.EntryId;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.Condition;
 import java.util.concurrent.locks.ReentrantLock;
+import org.jspecify.annotations.Nullable;
 
 /**
  * An in-memory buffer of committed and applied entries, from which brokers fetch the metadata log by long polling.
@@ -23,6 +25,7 @@ public final class MetadataPublisher {
   private final Condition grown = lock.newCondition();
   private final List<Entry> entries = new ArrayList<>();
   private long startIndex = 1;
+  private EntryId beforeStart = EntryId.NONE;
   private boolean closed;
 
   /**
@@ -37,8 +40,10 @@ public final class MetadataPublisher {
    *
    * @param endIndex the last committed and applied index
    * @param logStartIndex the first index that is still available
+   * @param previous the entry before {@code fromIndex}, or null if it has not been published or has been dropped
    */
-  public record Page(List<Entry> entries, long fromIndex, long endIndex, long logStartIndex) {
+  public record Page(List<Entry> entries, long fromIndex, long endIndex, long logStartIndex,
+      @Nullable EntryId previous) {
     /** Returns whether the requested entries have been dropped, so the reader must fetch a snapshot instead. */
     public boolean snapshotRequired() {
       return fromIndex < logStartIndex;
@@ -48,10 +53,11 @@ public final class MetadataPublisher {
   /**
    * Discards all entries after a snapshot has been loaded or installed, and wakes up waiting readers.
    *
-   * @param index the snapshot's last index, which must not precede the last published entry; publishing continues at
+   * @param last the snapshot's last entry, which must not precede the last published entry; publishing continues at
    *     the next index
    */
-  void reset(long index) {
+  void reset(EntryId last) {
+    long index = last.index();
     lock.lock();
     try {
       if (index < end()) {
@@ -60,6 +66,7 @@ public final class MetadataPublisher {
       }
       entries.clear();
       startIndex = index + 1;
+      beforeStart = last;
       grown.signalAll();
     } finally {
       lock.unlock();
@@ -75,6 +82,7 @@ public final class MetadataPublisher {
     try {
       long first = Math.min(index, end() + 1);
       if (first > startIndex) {
+        beforeStart = idAt(first - 1);
         entries.subList(0, (int) (first - startIndex)).clear();
         startIndex = first;
       }
@@ -148,10 +156,36 @@ public final class MetadataPublisher {
         throw new OttlaException(ErrorCode.CONTROLLER_NOT_AVAILABLE, "this controller is shutting down; retry at "
             + "another controller");
       }
-      return new Page(fromIndex < startIndex ? List.of() : collect(fromIndex, maxBytes), fromIndex, end(), startIndex);
+      return fromIndex < startIndex || fromIndex > end() + 1
+          ? new Page(List.of(), fromIndex, end(), startIndex, null)
+          : new Page(collect(fromIndex, maxBytes), fromIndex, end(), startIndex, idAt(fromIndex - 1));
     } finally {
       lock.unlock();
     }
+  }
+
+  /**
+   * Returns whether an entry of this recovery epoch is missing from the published log. A controller that lags also
+   * lacks entries. An entry that has been dropped counts as missing only if its term is impossible.
+   */
+  public boolean lacks(EntryId entry) {
+    lock.lock();
+    try {
+      return entry.index() > end()
+          ? entry.recoveryEpoch() == beforeStart.recoveryEpoch()
+          : idAt(entry.index()).conflictsWith(entry);
+    } finally {
+      lock.unlock();
+    }
+  }
+
+  /** For an index before the start, returns the last dropped entry. */
+  private EntryId idAt(long index) {
+    if (index < startIndex) {
+      return beforeStart;
+    }
+    Entry entry = entries.get((int) (index - startIndex));
+    return beforeStart.sibling(entry.index(), entry.term(), entry.json());
   }
 
   private List<Entry> collect(long fromIndex, int maxBytes) {

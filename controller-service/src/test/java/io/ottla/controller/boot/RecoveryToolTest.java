@@ -5,6 +5,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.ottla.common.fault.NodeFaults;
 import io.ottla.common.metadata.Endpoint;
+import io.ottla.common.metadata.EntryId;
+import io.ottla.common.metadata.LostHistory;
 import io.ottla.common.metadata.MetadataDelta;
 import io.ottla.common.metadata.MetadataImage;
 import io.ottla.common.metadata.MetadataLevel;
@@ -99,7 +101,7 @@ class RecoveryToolTest {
     Path partitions = Files.createDirectories(root.resolve("broker").resolve("partitions"));
     Files.createFile(partitions.resolve(".lock"));
     try (OutputStream out = Files.newOutputStream(partitions.resolve(ImageFile.NAME))) {
-      ImageFile.write(clusterId, image, out);
+      new ImageFile(clusterId, image, null).write(out);
     }
     return root.resolve("broker");
   }
@@ -155,6 +157,25 @@ class RecoveryToolTest {
         .endsWith("Newest: " + broker.resolve("partitions/metadata-image") + "\n");
     Path equal = controller("c", 2, 2);
     assertThat(runUnchanged(0, "inspect", broker, equal, controller).out()).endsWith("Newest: " + equal + "\n");
+  }
+
+  @Test
+  void aControllerThatLacksCommittedChangesRanksLastDespiteItsHigherTerm() throws IOException {
+    Path controller = controller("c", 1, 1);
+    try (ControllerDirectory disk = open(controller, 1)) {
+      disk.quorumState().store(new HardState(2, null));
+      disk.openLog().append(List.of(new LogEntry(3, 2, EntryType.DATA,
+          MetadataJson.encode(List.of(LostHistory.recordOfMark(101, new EntryId(0, 1, 3, null)))))));
+      disk.openLog().flush();
+    }
+    Path broker = broker("c", 2);
+    Outcome outcome = runUnchanged(0, "inspect", controller, broker);
+    assertThat(outcome.out()).endsWith("Newest: " + broker.resolve("partitions/metadata-image") + "\n");
+    assertThat(outcome.err()).contains(controller + " lacks committed changes");
+    assertThat(runUnchanged(4, "recover", "--from", controller, ACCEPT).err()).contains("--ignore-newer-copies");
+
+    assertThat(run("recover", "--from", controller, ACCEPT, "--ignore-newer-copies").exitCode()).isZero();
+    assertThat(LostHistory.isMarked(MetadataCopies.read(controller).image())).isFalse();
   }
 
   @Test

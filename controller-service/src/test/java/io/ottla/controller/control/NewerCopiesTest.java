@@ -22,7 +22,8 @@ class NewerCopiesTest {
   }
 
   private Decision<Boolean> check(MetadataImage copy) {
-    return cluster.control.checkCopy(1, new StoredCopy("/data/metadata-image", CopyVersion.of(copy)), cluster.nowMs);
+    return cluster.control.checkCopy(1, new StoredCopy("/data/metadata-image", CopyVersion.of(copy), null),
+        cluster.nowMs);
   }
 
   @Test

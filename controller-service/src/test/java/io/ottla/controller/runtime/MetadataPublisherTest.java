@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.ottla.common.error.OttlaException;
+import io.ottla.common.metadata.EntryId;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
@@ -108,7 +109,7 @@ final class MetadataPublisherTest {
   @Test
   void publishingGoesOnBehindASnapshot() throws Exception {
     MetadataPublisher publisher = new MetadataPublisher();
-    publisher.reset(500);
+    publisher.reset(new EntryId(0, 1, 500, null));
     assertThat(publisher.endIndex()).isEqualTo(500);
     assertThat(publisher.read(1, 1000, 60_000).snapshotRequired()).isTrue();
     assertThat(publisher.read(500, 1000, 60_000).snapshotRequired()).isTrue();
@@ -116,7 +117,7 @@ final class MetadataPublisherTest {
     assertThatThrownBy(() -> publisher.publish(entry(1))).isInstanceOf(IllegalStateException.class);
     publisher.publish(entry(501));
     assertThat(indexes(publisher.read(501, 1000, 0))).containsExactly(501L);
-    assertThatThrownBy(() -> publisher.reset(500)).isInstanceOf(IllegalStateException.class);
+    assertThatThrownBy(() -> publisher.reset(new EntryId(0, 1, 500, null))).isInstanceOf(IllegalStateException.class);
   }
 
   /** A reader that waits for the next entry must not wait for one that is skipped. */
@@ -132,7 +133,7 @@ final class MetadataPublisherTest {
         read.completeExceptionally(e);
       }
     });
-    publisher.reset(90);
+    publisher.reset(new EntryId(0, 1, 90, null));
     assertThat(read.get(10, TimeUnit.SECONDS).snapshotRequired()).isTrue();
     assertThat(read.get().logStartIndex()).isEqualTo(91);
   }

@@ -3,6 +3,7 @@ package io.ottla.broker.http.outbound;
 import com.fasterxml.jackson.core.JsonParser;
 import com.fasterxml.jackson.core.JsonToken;
 import io.ottla.broker.catalog.MetadataSource.MetadataPage;
+import io.ottla.common.metadata.EntryId;
 import io.ottla.common.wire.LeaderAddress;
 import io.ottla.common.wire.WireJson;
 import io.ottla.common.wire.broker.MetadataFetchResponse;
@@ -44,6 +45,7 @@ final class MetadataPageReader {
     Long logStartIndex = null;
     LeaderAddress leader = null;
     List<MetadataPage.Entry> entries = null;
+    EntryId previous = null;
     for (String field = json.nextFieldName(); field != null; field = json.nextFieldName()) {
       json.nextToken();
       switch (field) {
@@ -53,11 +55,12 @@ final class MetadataPageReader {
         case "logStartIndex" -> logStartIndex = json.getLongValue();
         case "leader" -> leader = WireJson.mapper().readValue(json, LeaderAddress.class);
         case "entries" -> entries = entries();
+        case "previous" -> previous = WireJson.mapper().readValue(json, EntryId.class);
         default -> json.skipChildren();
       }
     }
     return new Result(new MetadataPage(present(clusterId), present(term), present(commitIndex),
-        present(logStartIndex), leader != null, present(entries)), leader);
+        present(logStartIndex), leader != null, present(entries), previous), leader);
   }
 
   private List<MetadataPage.Entry> entries() throws IOException {

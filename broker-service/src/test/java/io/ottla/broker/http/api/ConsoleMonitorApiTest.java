@@ -230,7 +230,8 @@ class ConsoleMonitorApiTest {
     change(ClosedServer.allow("alice", AclOperation.DESCRIBE, ResourceType.CLUSTER, Acl.CLUSTER_NAME));
     nodes.logs.put(1, completedFuture(new MetadataPage("c1", 2, 7, 5, false,
         List.of(entry(5, new MetadataRecord.UserRecord(new User("zoe", ClosedServer.VERIFIER, true))),
-            entry(6, new MetadataRecord.TopicRecord(id("b1"), "b1")), entry(7)))));
+            entry(6, new MetadataRecord.TopicRecord(id("b1"), "b1")), entry(7)),
+        null)));
     assertThat(get("alice", "metadata?max=2")).isEqualTo(json("""
         {'entries':[{'index':5,'term':2,'records':[{'type':'User','name':'zoe','enabled':true}]},
         {'index':6,'term':2,'records':[]}],'next':7,'log_start_index':5,'commit_index':7}"""));

@@ -60,7 +60,7 @@ class HttpMetadataSourceLeaderTest {
 
   private static ResponseDefinitionBuilder nothingNew(WireMockServer leader, long term) {
     return aResponse().withBody(WireJson.write(new MetadataFetchResponse("c", term, 3, 1,
-        new LeaderAddress(1, term, "127.0.0.1", leader.port()), List.of())));
+        new LeaderAddress(1, term, "127.0.0.1", leader.port()), List.of(), null)));
   }
 
   @Test

@@ -92,7 +92,7 @@ class HttpMetadataSourceTest extends MetadataSourceContract {
           ? List.of()
           : served.from(from).stream().map(HttpMetadataSourceTest::wire).toList();
       byte[] body = WireJson.write(new MetadataFetchResponse(MetadataLog.CLUSTER, 1, served.end(), logStartIndex,
-          new LeaderAddress(1, 1, "127.0.0.1", 1), entries));
+          new LeaderAddress(1, 1, "127.0.0.1", 1), entries, null));
       server.stubFor(get(urlPathEqualTo(METADATA)).withQueryParam("fromIndex", equalTo(Long.toString(from)))
           .willReturn(aResponse().withBody(body)));
     }

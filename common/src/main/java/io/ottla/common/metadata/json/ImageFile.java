@@ -2,29 +2,41 @@ package io.ottla.common.metadata.json;
 
 import com.fasterxml.jackson.core.JsonGenerator;
 import io.ottla.common.metadata.CopyVersion;
+import io.ottla.common.metadata.LostHistory;
 import io.ottla.common.metadata.MetadataImage;
+import io.ottla.common.metadata.MetadataLevel;
 import io.ottla.common.metadata.json.StrictMapper.Typed;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
+import org.jspecify.annotations.Nullable;
 
 /**
  * A broker's stored copy of the metadata, from which {@code ottla quorum recover} can rebuild a controller. The file is
  * one header line, followed by an {@link ImageSnapshot}.
+ *
+ * @param checksum see {@link io.ottla.common.metadata.EntryId}
  */
-public record ImageFile(String clusterId, MetadataImage image) {
+public record ImageFile(String clusterId, MetadataImage image, @Nullable Integer checksum) {
   /** The name of the file in a broker's directory of partitions. */
   public static final String NAME = "metadata-image";
   /** The name of a file that a broker has kept when it joined a recovery, without the epoch at its end. */
   public static final String KEPT_PREFIX = NAME + ".before-recovery-";
   private static final String TYPE = "ImageFile";
 
-  record Header(String clusterId, long index, long term) {}
+  /** @param outdated whether the image has the mark of {@link LostHistory} */
+  record Header(String clusterId, long index, long term, @Nullable Integer checksum, @Nullable Boolean outdated) {}
 
-  /** Writes an image. Does not flush or close the stream. */
-  public static void write(String clusterId, MetadataImage image, OutputStream out) throws IOException {
+  /** The version of a file, and the checksum of its last entry. */
+  public record Summary(CopyVersion version, @Nullable Integer checksum) {}
+
+  /** Writes the file. Does not flush or close the stream. */
+  public void write(OutputStream out) throws IOException {
+    Header header = image.level() < MetadataLevel.RELEASE_0_5
+        ? new Header(clusterId, image.index(), image.term(), null, null)
+        : new Header(clusterId, image.index(), image.term(), checksum, LostHistory.isMarked(image) ? true : null);
     try (JsonGenerator generator = StrictMapper.MAPPER.createGenerator(out)) {
-      StrictMapper.MAPPER.writeValue(generator, new Typed(TYPE, new Header(clusterId, image.index(), image.term())));
+      StrictMapper.MAPPER.writeValue(generator, new Typed(TYPE, header));
       generator.writeRaw('\n');
       new SnapshotWriter(generator, image).write();
     }
@@ -34,16 +46,22 @@ public record ImageFile(String clusterId, MetadataImage image) {
   public static ImageFile read(InputStream in) throws IOException {
     try (TypedReader reader = new TypedReader(StrictMapper.MAPPER.createParser(in))) {
       Header header = header(reader);
-      return new ImageFile(header.clusterId(), new SnapshotReader(reader, header.index(), header.term()).read());
+      return new ImageFile(header.clusterId(), new SnapshotReader(reader, header.index(), header.term()).read(),
+          header.checksum());
     }
   }
 
-  /** Reads only the header, which is sufficient for the version of a cluster that has never been recovered. */
-  public static CopyVersion readUnrecoveredVersion(InputStream in) throws IOException {
+  public Summary summary() {
+    return new Summary(CopyVersion.of(image), checksum);
+  }
+
+  /** Reads only the header, which is sufficient for the summary if the cluster has never been recovered. */
+  public static Summary readUnrecoveredSummary(InputStream in) throws IOException {
     try (TypedReader reader = new TypedReader(StrictMapper.MAPPER.createParser(in))) {
       Header header = header(reader);
       CopyVersion.Position position = new CopyVersion.Position(0, header.term(), header.index());
-      return new CopyVersion(position, position);
+      CopyVersion version = new CopyVersion(position, position);
+      return new Summary(Boolean.TRUE.equals(header.outdated()) ? version.outdated() : version, header.checksum());
     }
   }
 

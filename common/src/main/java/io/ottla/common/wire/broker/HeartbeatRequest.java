@@ -1,6 +1,7 @@
 package io.ottla.common.wire.broker;
 
 import com.fasterxml.jackson.annotation.JsonInclude;
+import io.ottla.common.metadata.EntryId;
 import java.util.List;
 import java.util.Map;
 import java.util.UUID;
@@ -19,18 +20,20 @@ import org.jspecify.annotations.Nullable;
  * @param disk the disk usage and log sizes, which only some heartbeats carry
  * @param latency null while the broker is starting
  * @param fullDirectories the paths of the full log directories by id, or null if none is full
+ * @param lastEntry the broker's last metadata entry, which the controllers must also have
  */
 public record HeartbeatRequest(String clusterId, int brokerId, long brokerEpoch, long appliedMetadataIndex,
     boolean wantFence, boolean wantShutdown, List<UUID> offlineDirectoryIds, List<LostReplica> lostReplicas,
     List<ReplicaDirectory> replicaDirectories, @Nullable Long clockMs,
     @JsonInclude(JsonInclude.Include.NON_NULL) @Nullable DiskReport disk,
     @JsonInclude(JsonInclude.Include.NON_NULL) @Nullable LatencyReport latency,
-    @JsonInclude(JsonInclude.Include.NON_EMPTY) @Nullable Map<UUID, String> fullDirectories) {
+    @JsonInclude(JsonInclude.Include.NON_EMPTY) @Nullable Map<UUID, String> fullDirectories,
+    @JsonInclude(JsonInclude.Include.NON_NULL) @Nullable EntryId lastEntry) {
   /** Creates a heartbeat without reports. */
   public HeartbeatRequest(String clusterId, int brokerId, long brokerEpoch, long appliedMetadataIndex,
       boolean wantFence, boolean wantShutdown, List<UUID> offlineDirectoryIds, List<LostReplica> lostReplicas,
       List<ReplicaDirectory> replicaDirectories, @Nullable Long clockMs) {
     this(clusterId, brokerId, brokerEpoch, appliedMetadataIndex, wantFence, wantShutdown, offlineDirectoryIds,
-        lostReplicas, replicaDirectories, clockMs, null, null, null);
+        lostReplicas, replicaDirectories, clockMs, null, null, null, null);
   }
 }

@@ -1,6 +1,7 @@
 package io.ottla.common.wire.broker;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import io.ottla.common.metadata.EntryId;
 import io.ottla.common.wire.LeaderAddress;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -12,9 +13,10 @@ import org.jspecify.annotations.Nullable;
  *
  * @param logStartIndex the first index that can be fetched
  * @param leader the active controller, if known
+ * @param previous the entry before {@code fromIndex}, or null if it is not committed here or a snapshot hides it
  */
 public record MetadataFetchResponse(String clusterId, long term, long commitIndex, long logStartIndex,
-    @Nullable LeaderAddress leader, List<Entry> entries) {
+    @Nullable LeaderAddress leader, List<Entry> entries, @Nullable EntryId previous) {
   /**
    * One committed metadata log entry, which the broker applies atomically.
    *

@@ -27,7 +27,7 @@ class ImageFileTest {
     assertThat(QuorumRecovery.epoch(file.image())).isPositive();
     assertThat(file.image().topic("orders").orElseThrow().partitions().getFirst().awaitsReports()).isTrue();
     var written = new ByteArrayOutputStream();
-    ImageFile.write(file.clusterId(), file.image(), written);
+    file.write(written);
     assertThat(written.toString(UTF_8)).isEqualTo(new String(golden(), UTF_8));
   }
 

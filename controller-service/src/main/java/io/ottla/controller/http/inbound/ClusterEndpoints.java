@@ -34,6 +34,7 @@ import io.ottla.common.wire.broker.RegisterBrokerResponse;
 import io.ottla.common.wire.broker.ReportLogsRequest;
 import io.ottla.common.wire.replica.BrokerIdentity;
 import io.ottla.controller.control.HeartbeatCommand;
+import io.ottla.controller.control.RegisterBrokerCommand;
 import io.ottla.controller.raft.Voter;
 import io.ottla.controller.runtime.Controller;
 import io.ottla.controller.runtime.ControllerStatus;
@@ -158,10 +159,14 @@ final class ClusterEndpoints {
   private Object register(RegisterBrokerRequest request, CertifiedNode caller, Controller controller)
       throws InterruptedException {
     caller.require(controller.identity().clusterId(), Role.BROKER, request.brokerId());
-    if (controller.identity().recoveryEpoch() > 0 && controller.identity().clusterId().equals(request.clusterId())) {
-      ControllerRoutes.await(controller.checkCopy(request.brokerId(), request.copy()));
+    RegisterBrokerCommand command = Commands.register(request);
+    if (controller.identity().clusterId().equals(request.clusterId())) {
+      ControllerRoutes.await(controller.checkHistory(command, request.copy()));
+      if (controller.identity().recoveryEpoch() > 0) {
+        ControllerRoutes.await(controller.checkCopy(request.brokerId(), request.copy()));
+      }
     }
-    long epoch = ControllerRoutes.await(controller.register(Commands.register(request))).brokerEpoch();
+    long epoch = ControllerRoutes.await(controller.register(command)).brokerEpoch();
     return new RegisterBrokerResponse(controller.identity().clusterId(), epoch);
   }
 
@@ -169,6 +174,7 @@ final class ClusterEndpoints {
       throws InterruptedException {
     long arrivedMs = clock.millis();
     checkBroker(caller, controller, request.clusterId(), request.brokerId());
+    ControllerRoutes.await(controller.checkHistory(request));
     AddressChecks.State address = addresses
         .of(new BrokerIdentity(request.clusterId(), request.brokerId(), request.brokerEpoch()), controller.status());
     HeartbeatCommand.Acknowledged beat = ControllerRoutes
@@ -213,7 +219,7 @@ final class ClusterEndpoints {
     List<MetadataFetchResponse.Entry> entries = page.entries().stream()
         .map(entry -> new MetadataFetchResponse.Entry(entry.index(), entry.term(), raw(entry.json()))).toList();
     return new MetadataFetchResponse(controller.identity().clusterId(), status == null ? 0 : status.quorum().term(),
-        page.endIndex(), page.logStartIndex(), ControllerRoutes.leader(controller), entries);
+        page.endIndex(), page.logStartIndex(), ControllerRoutes.leader(controller), entries, page.previous());
   }
 
   /** Wraps an entry's stored JSON so that it is sent verbatim, without being parsed and serialized again. */

@@ -1,6 +1,7 @@
 package io.ottla.controller.http.inbound;
 
 import io.ottla.common.http.InternalExchange;
+import io.ottla.common.metadata.LostHistory;
 import io.ottla.common.metadata.MetadataImage;
 import io.ottla.common.wire.LeaderAddress;
 import io.ottla.common.wire.QuorumMessages.QuorumStatusResponse;
@@ -57,7 +58,8 @@ final class StatusEndpoint {
     ReplicaKey leader = quorum.leader();
     LeaderAddress leaderAddress = status.leaderAddress().orElse(null);
     return new QuorumStatusResponse(identity.nodeId(), identity.directoryId(), identity.clusterId(),
-        state.stage().name(), state.detail(), quorum.role().name(), status.active(), quorum.term(),
+        state.stage().name(), LostHistory.problem(status.image()).orElse(state.detail()), quorum.role().name(),
+        status.active(), quorum.term(),
         leader == null ? -1 : leader.nodeId(), leaderAddress, quorum.commitIndex(), status.appliedIndex(),
         quorum.lastIndex(),
         quorum.durableIndex(), quorum.firstIndex(), snapshot == null ? 0 : snapshot.id().lastIndex(),

@@ -1,9 +1,11 @@
 package io.ottla.broker.catalog;
 
+import io.ottla.common.metadata.EntryId;
 import io.ottla.common.metadata.MetadataImage;
 import java.time.Duration;
 import java.util.concurrent.locks.Condition;
 import java.util.concurrent.locks.ReentrantLock;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The broker's metadata cache, which holds the latest published image. Only the {@link MetadataFollower} thread
@@ -14,6 +16,7 @@ public final class MetadataCatalog {
   private final Condition advanced = lock.newCondition();
   private volatile MetadataImage image = MetadataImage.EMPTY;
   private volatile MetadataImage replayed = MetadataImage.EMPTY;
+  private volatile EntryId lastEntry = EntryId.NONE;
   private volatile long commitIndex;
   private volatile boolean closed;
 
@@ -25,6 +28,17 @@ public final class MetadataCatalog {
   /** Returns the latest image, even if it is withheld from the broker. It shows only how far the replay has come. */
   public MetadataImage replayed() {
     return replayed;
+  }
+
+  /** Returns the last entry that has been replayed or is being replayed. */
+  public EntryId lastEntry() {
+    return lastEntry;
+  }
+
+  /** Returns the checksum of an image's last entry, or null if it is unknown. */
+  public @Nullable Integer checksumOf(MetadataImage published) {
+    EntryId last = lastEntry;
+    return last.index() == published.index() ? last.checksum() : null;
   }
 
   /** Returns the highest metadata commit index known to this broker. */
@@ -63,6 +77,10 @@ public final class MetadataCatalog {
     } finally {
       lock.unlock();
     }
+  }
+
+  void replaying(EntryId entry) {
+    lastEntry = entry;
   }
 
   void withhold(MetadataImage next) {

@@ -2,6 +2,7 @@ package io.ottla.broker.catalog;
 
 import io.ottla.broker.catalog.MetadataSource.MetadataPage;
 import io.ottla.broker.catalog.MetadataSource.MetadataSnapshot;
+import io.ottla.common.metadata.EntryId;
 import io.ottla.common.metadata.MetadataDelta;
 import io.ottla.common.metadata.MetadataImage;
 import io.ottla.common.metadata.MetadataReplayException;
@@ -24,7 +25,8 @@ import org.slf4j.LoggerFactory;
  * first entry, or loads a snapshot if the entries it needs have been deleted.
  *
  * <p>Each {@link EntryBatch} or snapshot is applied atomically: the replicas process the change first, and then the
- * image used for routing is published. The applied index never decreases.
+ * image used for routing is published. The applied index never decreases, and a response whose log conflicts with the
+ * last applied entry is rejected.
  */
 public final class MetadataFollower implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(MetadataFollower.class);
@@ -146,6 +148,10 @@ public final class MetadataFollower implements AutoCloseable {
     if (page.commitIndex() < applied) {
       return "commit index " + page.commitIndex() + " is behind this broker's applied index " + applied;
     }
+    String conflict = conflict(page.previous());
+    if (conflict != null) {
+      return conflict;
+    }
     long expected = applied + 1;
     for (MetadataPage.Entry entry : page.entries()) {
       if (entry.index() != expected || entry.index() > page.commitIndex()) {
@@ -157,6 +163,12 @@ public final class MetadataFollower implements AutoCloseable {
     return null;
   }
 
+  private @Nullable String conflict(@Nullable EntryId theirs) {
+    EntryId own = catalog.lastEntry();
+    return theirs == null || !own.conflictsWith(theirs) ? null
+        : "the controller has another metadata history: its " + theirs + " conflicts with this broker's " + own;
+  }
+
   private @Nullable String clusterMismatch(String theirs) {
     String own = clusterId.get();
     return own.isEmpty() || own.equals(theirs) ? null
@@ -164,6 +176,11 @@ public final class MetadataFollower implements AutoCloseable {
   }
 
   private void apply(List<MetadataPage.Entry> entries) {
+    if (entries.isEmpty()) {
+      return;
+    }
+    MetadataPage.Entry last = entries.getLast();
+    catalog.replaying(catalog.lastEntry().sibling(last.index(), last.term(), last.records()));
     EntryBatch batch = new EntryBatch(catalog, publisher);
     for (MetadataPage.Entry entry : entries) {
       batch.add(entry.index(), entry.term(), MetadataJson.decode(entry.records()));
@@ -183,12 +200,17 @@ public final class MetadataFollower implements AutoCloseable {
       if (snapshot.index() <= before.index()) {
         return "snapshot index " + snapshot.index() + " is not ahead of this broker's applied index " + before.index();
       }
-      delta = MetadataDelta.between(before,
-          ImageSnapshot.read(snapshot.state(), snapshot.index(), snapshot.term()));
+      MetadataImage after = ImageSnapshot.read(snapshot.state(), snapshot.index(), snapshot.term());
+      String conflict = conflict(EntryId.of(after));
+      if (conflict != null) {
+        return conflict;
+      }
+      delta = MetadataDelta.between(before, after);
     } catch (MetadataReplayException e) {
       return unusable(e);
     }
     unusableSnapshots = 0;
+    catalog.replaying(EntryId.of(delta.image()));
     publisher.onDelta(delta);
     LOG.info("event=snapshot_loaded from={} to={} term={} topics={} changedPartitions={} deletedTopics={}",
         before.index(), delta.image().index(), delta.image().term(), delta.image().topicCount(),

@@ -1,9 +1,11 @@
 package io.ottla.broker.catalog;
 
+import io.ottla.common.metadata.EntryId;
 import java.io.IOException;
 import java.io.InputStream;
 import java.util.List;
 import java.util.function.BooleanSupplier;
+import org.jspecify.annotations.Nullable;
 
 /** Fetches committed metadata from one controller at a time. Used only by the {@link MetadataFollower} thread. */
 public interface MetadataSource {
@@ -35,9 +37,10 @@ public interface MetadataSource {
    * @param hearsLeader whether the controller knows the quorum leader; if not, it may be partitioned and receive no new
    *     entries until the partition heals
    * @param entries consecutive entries starting at the requested index; may be empty
+   * @param previous the controller's entry before the requested index, or null if the controller does not have it
    */
   public record MetadataPage(String clusterId, long term, long commitIndex, long logStartIndex, boolean hearsLeader,
-      List<Entry> entries) {
+      List<Entry> entries, @Nullable EntryId previous) {
     public MetadataPage {
       entries = List.copyOf(entries);
     }

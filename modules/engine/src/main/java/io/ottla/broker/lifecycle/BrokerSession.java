@@ -2,6 +2,7 @@ package io.ottla.broker.lifecycle;
 
 import io.ottla.broker.catalog.MetadataCatalog;
 import io.ottla.common.metadata.ConfigResource;
+import io.ottla.common.metadata.EntryId;
 import io.ottla.common.metadata.MetadataImage;
 import io.ottla.common.metadata.MetadataLevel;
 import io.ottla.common.time.MonotonicClock;
@@ -106,7 +107,11 @@ public final class BrokerSession {
 
   private boolean includesRegistration(MetadataImage image) {
     long epoch = brokerEpoch;
-    return epoch != NO_EPOCH && image.index() >= epoch;
+    return image.broker(brokerId).filter(self -> self.brokerEpoch() == epoch).isPresent();
+  }
+
+  EntryId lastEntry() {
+    return catalog.lastEntry();
   }
 
   /** Returns the epoch of the registration, or {@link #NO_EPOCH}. */

@@ -46,6 +46,7 @@ public final class HeartbeatLoop implements AutoCloseable {
   private final Object monitor = new Object();
   private boolean wantShutdown;
   private boolean mayShutDown;
+  private boolean lostHistoryLogged;
   private boolean closed;
   private long startedBeats;
   private long completedBeats;
@@ -197,7 +198,7 @@ public final class HeartbeatLoop implements AutoCloseable {
     return new HeartbeatRequest(session.clusterId(), session.brokerId(), session.brokerEpoch(),
         appliedIndex.getAsLong(), !ready.getAsBoolean(), wantsShutdown(), report.offlineDirectoryIds(),
         report.lostReplicas(), report.replicaDirectories(), clock.wallMs(), disks.next(clock.millis()),
-        latency.get(), report.fullDirectories());
+        latency.get(), report.fullDirectories(), session.lastEntry());
   }
 
   void onResponse(BrokerSession.Moment sentAt, HeartbeatResponse response) {
@@ -246,6 +247,9 @@ public final class HeartbeatLoop implements AutoCloseable {
         shutdownPermitted();
         return NO_RESPONSE;
       }
+      if (e.code() == ErrorCode.WOULD_LOSE_DATA) {
+        onLostHistory(e);
+      }
       if (e.code() == ErrorCode.STALE_BROKER_EPOCH || e.code() == ErrorCode.UNKNOWN_BROKER) {
         LOG.error("event=registration_lost brokerEpoch={} code={} reason=\"{}\"", session.brokerEpoch(), e.code(),
             e.getMessage());
@@ -254,6 +258,17 @@ public final class HeartbeatLoop implements AutoCloseable {
       leaseLog.onFailure(sentAt, e);
       session.onHeartbeatFailed(sentAt);
       return NO_RESPONSE;
+    }
+  }
+
+  /** The controllers accept no changes, so a controlled shutdown would only wait for its timeout. */
+  private void onLostHistory(OttlaException rejection) {
+    if (!lostHistoryLogged) {
+      LOG.error("event=metadata_history_lost reason=\"{}\"", rejection.getMessage());
+    }
+    lostHistoryLogged = true;
+    if (wantsShutdown()) {
+      shutdownPermitted();
     }
   }
 

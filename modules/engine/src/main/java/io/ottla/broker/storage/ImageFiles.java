@@ -1,6 +1,5 @@
 package io.ottla.broker.storage;
 
-import io.ottla.common.metadata.CopyVersion;
 import io.ottla.common.metadata.MetadataImage;
 import io.ottla.common.metadata.MetadataReplayException;
 import io.ottla.common.metadata.json.ImageFile;
@@ -20,6 +19,7 @@ import java.nio.file.attribute.FileAttribute;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.util.Optional;
 import java.util.Set;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The {@link ImageFile} of one log directory. It is replaced atomically like a checkpoint, but it can be large and the
@@ -41,15 +41,17 @@ public final class ImageFiles {
   /**
    * Replaces the file. After a failure, the previous file remains. The directory's next checkpoint makes the new name
    * durable; a flush here could consume an I/O error that the checkpoint must see.
+   *
+   * @param checksum the checksum of the image's last entry, or null if it is unknown
    */
-  public void write(MetadataImage image) throws IOException {
+  public void write(MetadataImage image, @Nullable Integer checksum) throws IOException {
     Path temporary = root.resolve(ImageFile.NAME + ".tmp");
     Files.deleteIfExists(temporary);
     try {
       try (FileChannel channel =
           FileChannel.open(temporary, Set.of(StandardOpenOption.CREATE_NEW, StandardOpenOption.WRITE), privateMode())) {
         OutputStream out = new BufferedOutputStream(Channels.newOutputStream(channel), BUFFER_BYTES);
-        ImageFile.write(clusterId, image, out);
+        new ImageFile(clusterId, image, checksum).write(out);
         out.flush();
         channel.force(true);
       }
@@ -92,8 +94,8 @@ public final class ImageFiles {
   public Optional<StoredCopy> describe(boolean recovered) {
     Path file = root.resolve(ImageFile.NAME).toAbsolutePath();
     try (InputStream in = new BufferedInputStream(Files.newInputStream(file))) {
-      return Optional.of(new StoredCopy(file.toString(),
-          recovered ? CopyVersion.of(ImageFile.read(in).image()) : ImageFile.readUnrecoveredVersion(in)));
+      ImageFile.Summary summary = recovered ? ImageFile.read(in).summary() : ImageFile.readUnrecoveredSummary(in);
+      return Optional.of(new StoredCopy(file.toString(), summary.version(), summary.checksum()));
     } catch (IOException | MetadataReplayException e) {
       return Optional.empty();
     }

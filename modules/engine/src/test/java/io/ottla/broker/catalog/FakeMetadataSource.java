@@ -2,6 +2,7 @@ package io.ottla.broker.catalog;
 
 import io.ottla.broker.catalog.MetadataSource.MetadataPage;
 import io.ottla.broker.catalog.MetadataSource.MetadataSnapshot;
+import io.ottla.common.metadata.EntryId;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.io.InputStream;
@@ -55,7 +56,9 @@ final class FakeMetadataSource implements MetadataSource {
         bytes += entries.get(count).records().length;
         count++;
       }
-      return new MetadataPage(clusterId, 1, commit, logStartIndex, hearsLeader, entries.subList(0, count));
+      return new MetadataPage(clusterId, 1, commit, logStartIndex, hearsLeader, entries.subList(0, count),
+          fromIndex <= logStartIndex || fromIndex > commit + 1 ? null
+              : EntryId.NONE.sibling(fromIndex - 1, 1, log.json(fromIndex - 1)));
     }
 
     private MetadataSnapshot snapshot() throws IOException {

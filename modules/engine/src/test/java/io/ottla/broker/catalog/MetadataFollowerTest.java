@@ -52,6 +52,21 @@ class MetadataFollowerTest {
     checkCaughtUp();
   }
 
+  /** M44. The entries of both histories have the same terms. */
+  @Test
+  void anotherHistoryIsNotAppliedWhenItHasCaughtUp() throws Exception {
+    log.create("kept", 1, 1);
+    MetadataFollower _ = caughtUpFollower();
+    MetadataLog restored = MetadataLog.withBrokers(3);
+    MetadataFollower follower = follower(new Controller(restored));
+    for (String topic : List.of("a", "b", "c")) {
+      restored.create(topic, 1, 1);
+      assertThat(follower.round()).isFalse();
+    }
+    assertThat(deltas).isEmpty();
+    checkCaughtUp();
+  }
+
   private MetadataFollower caughtUpFollower() throws InterruptedException {
     MetadataFollower follower = follower(new Controller(log));
     follower.round();
@@ -244,7 +259,7 @@ class MetadataFollowerTest {
     MetadataSource gap = new MetadataSource() {
       @Override
       public MetadataPage fetch(long fromIndex, int maxBytes, int maxWaitMs, BooleanSupplier overtaken) {
-        return new MetadataPage(MetadataLog.CLUSTER, 1, 3, 1, true, log.from(2));
+        return new MetadataPage(MetadataLog.CLUSTER, 1, 3, 1, true, log.from(2), null);
       }
 
       @Override
@@ -315,7 +330,8 @@ class MetadataFollowerTest {
       @Override
       public MetadataPage fetch(long fromIndex, int maxBytes, int maxWaitMs, BooleanSupplier overtaken) {
         byte[] unheard = "[{\"type\":\"Unheard\",\"version\":1}]".getBytes(StandardCharsets.UTF_8);
-        return new MetadataPage(MetadataLog.CLUSTER, 1, 1, 1, true, List.of(new MetadataPage.Entry(1, 1, unheard)));
+        return new MetadataPage(MetadataLog.CLUSTER, 1, 1, 1, true, List.of(new MetadataPage.Entry(1, 1, unheard)),
+            null);
       }
 
       @Override

@@ -114,6 +114,14 @@ class StartingBrokerTest {
   }
 
   @Test
+  void aHistoryWithoutTheRegistrationIsWithheld() throws Exception {
+    bootstrap(MetadataLevel.RELEASE_0_4);
+    Leases.register(session, log.end() + 1);
+    log.create("other", 1, 1);
+    assertWithheldAfterARound();
+  }
+
+  @Test
   void aNewClusterIsAwaitedWithoutARemedy() throws Exception {
     register();
     assertWithheldAfterARound();

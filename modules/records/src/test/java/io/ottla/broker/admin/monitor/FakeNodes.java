@@ -64,7 +64,8 @@ public final class FakeNodes implements NodeQueries {
         .thenApply(log -> new MetadataPage(log.clusterId(), log.term(), log.commitIndex(), log.logStartIndex(),
             log.hearsLeader(),
             log.entries().stream().filter(entry -> fromIndex >= log.logStartIndex() && entry.index() >= fromIndex)
-                .toList()));
+                .toList(),
+            null));
   }
 
   /** Respond to the requests of {@code ottla storage}. A function that throws stands for an unreachable broker. */
