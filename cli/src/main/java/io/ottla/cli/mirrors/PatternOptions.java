@@ -6,6 +6,7 @@ import io.ottla.cli.command.ArgumentText;
 import io.ottla.cli.terminal.Json;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.stream.Stream;
 import picocli.CommandLine.Option;
 
 /** The patterns that select a mirror's topics and groups. */
@@ -54,12 +55,16 @@ final class PatternOptions {
 
   /** Returns whether a mirror copies a topic of this name, if its source has one. */
   static boolean selects(JsonNode mirror, String topic) {
-    return !topic.startsWith("__") && matches(mirror.path("topics"), topic)
-        && !matches(mirror.path("exclude_topics"), topic);
+    return matches(patterns(mirror, "topics").filter(one -> !topic.startsWith("__") || one.startsWith("__")), topic)
+        && !matches(patterns(mirror, "exclude_topics"), topic);
   }
 
-  private static boolean matches(JsonNode patterns, String name) {
-    return patterns.valueStream().map(JsonNode::asText).anyMatch(pattern -> pattern.endsWith("*")
+  private static Stream<String> patterns(JsonNode mirror, String field) {
+    return mirror.path(field).valueStream().map(JsonNode::asText);
+  }
+
+  private static boolean matches(Stream<String> patterns, String name) {
+    return patterns.anyMatch(pattern -> pattern.endsWith("*")
         ? name.startsWith(pattern.substring(0, pattern.length() - 1)) : name.equals(pattern));
   }
 }

@@ -81,7 +81,7 @@ class MirrorControlTest {
   void aMirrorCreatesOnlySelectedTopicsAndLeavesExistingOnesAlone() {
     on.create("shop.local");
     assertRejected(ErrorCode.TOPIC_EXISTS, () -> create("shop.local"));
-    List.of("shop.test", "shopping", "__consumer_x")
+    List.of("shop.test", "shopping", "__consumer_offsets")
         .forEach(topic -> assertRejected(ErrorCode.MIRROR_CONFLICT, () -> create(topic)));
     create("shop.orders");
     assertThat(on.image().mirrors().topicsOf("m")).containsOnlyKeys("shop.orders");

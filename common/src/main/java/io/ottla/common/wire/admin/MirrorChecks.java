@@ -33,8 +33,8 @@ public final class MirrorChecks {
     require(all.size() <= Mirror.MAX_PATTERNS,
         "A mirror can have at most " + Mirror.MAX_PATTERNS + " patterns, but the request has " + all.size() + ".");
     for (String pattern : all) {
-      require(!pattern.isEmpty() && pattern.length() <= MAX_PATTERN_LENGTH,
-          "A pattern must have 1 to " + MAX_PATTERN_LENGTH + " characters.");
+      require(pattern.length() <= MAX_PATTERN_LENGTH,
+          "A pattern can have at most " + MAX_PATTERN_LENGTH + " characters.");
       require(literalOf(pattern).indexOf('*') < 0, "The pattern '" + pattern + "' may have a '*' only at its end.");
     }
     Stream.concat(mirror.topics().stream(), mirror.excludeTopics().stream()).forEach(pattern -> {
@@ -43,6 +43,8 @@ public final class MirrorChecks {
               + "' matches no valid topic name. A pattern is a name, or a prefix that is followed by '*'.");
       require(!pattern.equals(".*"), "Patterns are not regular expressions. Use '*' to match all topics.");
     });
+    mirror.topics().forEach(pattern -> require(!Mirror.isInternal(pattern),
+        "Topic " + pattern + " is internal, so it cannot be mirrored. Remove it from 'topics'."));
   }
 
   private static String literalOf(String pattern) {
