@@ -276,6 +276,40 @@ class MirrorsCommandTest {
     assertThat(run(ExitCode.CONFLICT, "promote m --all").err()).contains("the reason?[2J");
   }
 
+  private static String obstacle(String kind, String name, boolean acceptable) {
+    return "{'kind':'" + kind + "','name':'" + name + "','message':'Why" + ESCAPE + "','acceptable':" + acceptable
+        + "}";
+  }
+
+  private static String with(String mirror, String fields) {
+    return "{" + fields + "," + mirror.substring(1);
+  }
+
+  @Test
+  void aPromotionPrintsEveryObstacleWithTheNameThatAcceptsIt() {
+    String rejection = json("{'error_code':40919,'obstacles':[" + obstacle("writes", "a", false) + ","
+        + obstacle("topic", "b", true) + "],'left_behind':[" + obstacle("group", "", true) + "],'unlisted':0}");
+    SERVER.stubFor(post(M + "/promote").willReturn(jsonResponse(rejection, 409)));
+    Outcome outcome = run(ExitCode.CONFLICT, "promote m --all --accept group:");
+    assertThat(outcome.err().lines()).startsWith("left behind [group:] Why?[2J", "obstacle [writes:a] Why?[2J",
+        "obstacle [topic:b] Why?[2J");
+    assertThat(outcome.err()).contains("2 obstacles", "--accept topic:b");
+    SERVER.verify(postRequestedFor(urlEqualTo(M + "/promote"))
+        .withRequestBody(body("{'all':true,'timeout_ms':30000,'dry_run':false,'accept':['group:']}")));
+    assertThat(run(ExitCode.CONFLICT, "promote m --all --json").out()).contains(json("'obstacles':[{'kind':'writes'"));
+  }
+
+  @Test
+  void aSwitchClaimsOnlyTheTopicsThatItHasChanged() {
+    SERVER.stubFor(post(M + "/promote").willReturn(
+        ok(with(mirror(), "'report':{'topics':['a'],'left_behind':[" + obstacle("topic", "b", true) + "]}"))));
+    assertThat(run(ExitCode.OK, "promote m --all --accept topic:b").lines()).containsExactly(
+        "promoted all topics of mirror m, except for 1 without a copy", "left behind [topic:b] Why?[2J");
+    SERVER.stubFor(post(M + "/attach").willReturn(ok(with(mirror(), "'report':{'topics':[],'left_behind':[]}"))));
+    assertThat(run(ExitCode.OK, "attach m --all").lines())
+        .containsExactly("mirror m has no topic left to attach; no topic was changed");
+  }
+
   @Test
   void aFailoverNeedsConfirmationUnlessItIsADryRun() {
     SERVER.stubFor(any(urlEqualTo(M + "/failover")).willReturn(ok(mirror())));

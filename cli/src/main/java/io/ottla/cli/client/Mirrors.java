@@ -81,7 +81,12 @@ public final class Mirrors {
    * @param serverWait how long the broker may wait before it responds
    */
   public JsonNode post(String mirror, String action, Object body, Duration serverWait) {
-    return checked(client.write("POST", path(mirror) + "/" + action, body, serverWait.plus(client.timeout()))).json();
+    return checked(send(mirror, action, body, serverWait)).json();
+  }
+
+  /** Posts an action as {@link #post} does, but also returns an error response. */
+  public Reply send(String mirror, String action, Object body, Duration serverWait) {
+    return client.write("POST", path(mirror) + "/" + action, body, serverWait.plus(client.timeout()));
   }
 
   private JsonNode get(String path) {

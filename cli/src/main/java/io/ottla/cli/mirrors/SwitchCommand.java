@@ -2,6 +2,9 @@ package io.ottla.cli.mirrors;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.ottla.cli.client.Mirrors;
+import io.ottla.cli.client.Reply;
+import io.ottla.cli.command.ArgumentText;
 import io.ottla.cli.command.Durations;
 import io.ottla.cli.terminal.Confirmation;
 import io.ottla.cli.terminal.ExitCode;
@@ -69,23 +72,50 @@ abstract class SwitchCommand extends MirrorCommand {
     }
     body.put("timeout_ms", maxWait.toMillis()).put("dry_run", dryRun);
     prepare(body);
-    JsonNode mirror = mirrors().post(name, action, body, maxWait);
-    print(mirror, dryRun ? "would " + verb + " " + subject() + "; nothing was changed" : pastTense + " " + subject());
+    Reply reply = mirrors().send(name, action, body, maxWait);
+    if (!reply.ok() && reply.hasErrorField("obstacles")) {
+      SwitchReport report = new SwitchReport(console(), reply.json());
+      if (json) {
+        console().print(Json.compact(reply.json()));
+      } else {
+        report.lines().forEach(console()::printErr);
+      }
+      throw report.failure(verb + " " + subject());
+    }
+    JsonNode mirror = Mirrors.checked(reply).json();
+    print(mirror, summary(mirror.path("report")));
     if (!json) {
+      new SwitchReport(console(), mirror.path("report")).lines().forEach(console()::print);
       new MirrorReport(console()).topics(MirrorReport.topicsOf(mirror).stream()
           .filter(topic -> scope.all || scope.topics.contains(topic.path("topic").asText())).toList());
     }
     return ExitCode.OK;
   }
 
+  /** @param report missing in the response of 0.4.0 */
+  private String summary(JsonNode report) {
+    if (report.has("topics") && report.path("topics").isEmpty()) {
+      return "mirror " + name + " has no " + (scope.all ? "" : "such ") + "topic left to " + verb
+          + "; no topic was changed";
+    }
+    long uncopied =
+        report.path("left_behind").valueStream().filter(entry -> entry.path("kind").asText().equals("topic")).count();
+    String switched = subject() + (uncopied == 0 ? "" : ", except for " + uncopied + " without a copy");
+    return dryRun ? "would " + verb + " " + switched + "; nothing was changed" : pastTense + " " + switched;
+  }
+
   @Command(name = "promote", description = "Wait until topics have all records of the source, and make them writable.",
       footer = {"", "Examples:", "  ottla mirrors promote move --all --dry-run",
-          "  ottla mirrors promote move --topic orders --max-wait 5m", "",
+          "  ottla mirrors promote move --topic orders --max-wait 5m",
+          "  ottla mirrors promote move --all --accept group:billing", "",
           "First stop the applications, and block writes in the source with a deny ACL or read.only=true. Afterwards, "
-              + "restart the clients with this cluster's addresses. If a topic cannot be promoted without loss, the "
-              + "command prints the obstacles and exits with code 4. You can repeat it. With --all, the mirror also "
-              + "stops selecting topics."})
+              + "restart the clients with this cluster's addresses. If anything would stay behind, the command prints "
+              + "all obstacles and exits with code 4. Remove each one, exclude it from the mirror or accept it, and "
+              + "repeat the command. With --all, the mirror also stops selecting topics."})
   static final class Promote extends SwitchCommand {
+    @Option(names = "--accept", paramLabel = "KIND:NAME",
+        description = "Promote despite this obstacle; repeatable. A trailing * matches any suffix of the name.")
+    private List<String> accepted = new ArrayList<>();
     @Option(names = "--accept-missing-tombstones",
         description = "Also promote compacted topics that may keep keys that the source has deleted.")
     private boolean acceptMissingTombstones;
@@ -96,6 +126,7 @@ abstract class SwitchCommand extends MirrorCommand {
 
     @Override
     void prepare(ObjectNode body) {
+      accepted.forEach(id -> body.withArrayProperty("accept").add(ArgumentText.requireDecoded(id)));
       if (acceptMissingTombstones) {
         body.put("accept_missing_tombstones", true);
       }
@@ -106,8 +137,8 @@ abstract class SwitchCommand extends MirrorCommand {
       footer = {"", "Examples:", "  ottla mirrors failover standby --all --dry-run",
           "  ottla mirrors failover standby --all --yes", "",
           "Records that the mirror has not copied are lost, and their offsets are reused. A transaction can survive in "
-              + "only some partitions. If the source is available, use `ottla mirrors promote` instead. With --all, "
-              + "the mirror also stops selecting topics."})
+              + "only some partitions. The command lists the losses that the mirror knows of. If the source is "
+              + "available, use `ottla mirrors promote` instead. With --all, the mirror also stops selecting topics."})
   static final class Failover extends SwitchCommand {
     @Option(names = {"-y", "--yes"}, description = "Do not prompt for confirmation.")
     private boolean yes;

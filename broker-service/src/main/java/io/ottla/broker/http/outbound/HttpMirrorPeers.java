@@ -6,6 +6,7 @@ import io.ottla.common.error.ErrorCode;
 import io.ottla.common.http.PeerResponse;
 import io.ottla.common.metadata.BrokerRegistration;
 import io.ottla.common.wire.ErrorReply;
+import java.io.IOException;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
@@ -28,17 +29,18 @@ public final class HttpMirrorPeers implements MirrorPeers {
   }
 
   @Override
-  public void promote(BrokerRegistration broker, MirrorPeers.PromoteRequest request) {
-    PeerResponse response;
+  public MirrorPeers.PromoteResponse promote(BrokerRegistration broker, MirrorPeers.PromoteRequest request) {
     try {
-      response = nodes.post(broker, PROMOTE_PATH, request, COMMIT_TIMEOUT.plusMillis(request.timeoutMs())).join();
-    } catch (CompletionException e) {
+      PeerResponse response =
+          nodes.post(broker, PROMOTE_PATH, request, COMMIT_TIMEOUT.plusMillis(request.timeoutMs())).join();
+      if (!response.ok()) {
+        ErrorReply error = response.error();
+        throw error.code().exception(error.message());
+      }
+      return response.json(MirrorPeers.PromoteResponse.class);
+    } catch (CompletionException | IOException e) {
       throw ErrorCode.INDETERMINATE.exception("Broker " + broker.brokerId() + ", which synchronizes the mirror, has "
           + "not responded. Topics may have been promoted. Repeat the request.");
-    }
-    if (!response.ok()) {
-      ErrorReply error = response.error();
-      throw error.code().exception(error.message());
     }
   }
 }

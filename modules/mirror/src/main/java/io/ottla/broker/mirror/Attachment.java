@@ -1,5 +1,6 @@
 package io.ottla.broker.mirror;
 
+import io.ottla.broker.mirror.core.Obstacle;
 import io.ottla.broker.mirror.core.SwitchRules;
 import io.ottla.broker.mirror.source.Source;
 import io.ottla.broker.mirror.source.SourceMetadata;
@@ -19,7 +20,7 @@ final class Attachment {
   private final MetadataImage image;
   private final Mirror mirror;
   private final Source source;
-  private final List<String> obstacles = new ArrayList<>();
+  private final List<Obstacle> obstacles = new ArrayList<>();
 
   Attachment(MirrorServices services, MetadataImage image, Mirror mirror, Source source) {
     this.services = services;
@@ -38,36 +39,43 @@ final class Attachment {
         names != null ? names : image.topicIdsByName().keySet().stream().filter(mirror::selectsTopic).toList();
     SourceMetadata metadata = source.metadata(candidates);
     List<MirrorRequest.Switch> switches = new ArrayList<>();
-    candidates.stream().distinct()
+    List<String> matched = candidates.stream().distinct()
         .filter(name -> names != null || metadata.topics().containsKey(name) || metadata.errors().containsKey(name))
-        .forEach(name -> plan(name, metadata).ifPresent(switches::add));
+        .toList();
+    if (matched.isEmpty()) {
+      obstacles.add(Obstacle.Kind.MIRROR.of(mirror.name(), "The mirror selects no topic that both clusters have. "
+          + "A promotion or a failover of all topics empties the selection. Select the topics, or name them."));
+    }
+    matched.forEach(name -> plan(name, metadata).ifPresent(switches::add));
     SwitchRules.requireNone(obstacles);
     return switches;
   }
 
   private Optional<MirrorRequest.Switch> plan(String name, SourceMetadata metadata) {
-    TopicImage local = image.topic(name).filter(_ -> !name.startsWith("__")).orElse(null);
+    TopicImage local =
+        image.topic(name).filter(topic -> !Mirror.isInternal(name) && !image.isInternal(topic)).orElse(null);
     if (local == null) {
-      return blocked("Topic " + name + " does not exist, or is internal.");
+      return blocked(name, "does not exist, or is internal.");
     }
     MirrorTopic current = image.mirrors().mirrored(local.id());
     if (current != null) {
       return current.mirror().equals(mirror.name()) ? Optional.empty()
-          : blocked("Topic " + name + " belongs to mirror " + current.mirror() + ".");
+          : blocked(name, "belongs to mirror " + current.mirror() + ".");
     }
     if (!image.settings(local).readOnly()) {
-      return blocked("Topic " + name + " needs the setting read.only=true.");
+      return blocked(name, "needs the setting read.only=true.");
     }
     SourceMetadata.Topic original = metadata.require(name);
     int partitions = local.partitions().size();
     if (original.partitions() < partitions) {
-      return blocked("Topic " + name + " has more partitions than its source.");
+      return blocked(name, "has more partitions than its source.");
     }
     for (int number = 0; number < partitions; number++) {
       String obstacle = new PartitionComparison(services, source.logs(), original.requireLeader(number), local)
           .obstacleToAttachment();
       if (obstacle != null) {
-        return blocked("Partition " + name + "-" + number + ": " + obstacle);
+        obstacles.add(SwitchRules.ofPartition(Obstacle.Kind.PARTITION, name, number, obstacle));
+        return Optional.empty();
       }
     }
     // The copy has been behind since an unknown time, so any gap that it meets may have held a tombstone.
@@ -75,8 +83,8 @@ final class Attachment {
         partitions, original.id(), 0));
   }
 
-  private Optional<MirrorRequest.Switch> blocked(String obstacle) {
-    obstacles.add(obstacle);
+  private Optional<MirrorRequest.Switch> blocked(String topic, String problem) {
+    obstacles.add(Obstacle.Kind.STATE.of(topic, "Topic " + topic + " " + problem));
     return Optional.empty();
   }
 }

@@ -2,8 +2,11 @@ package io.ottla.broker.mirror;
 
 import io.ottla.broker.admin.AdminFacade;
 import io.ottla.broker.admin.AuthorizedAdmin;
+import io.ottla.broker.mirror.core.Acceptance;
 import io.ottla.broker.mirror.core.MirrorReport;
 import io.ottla.broker.mirror.core.MirrorStatus;
+import io.ottla.broker.mirror.core.Obstacle;
+import io.ottla.broker.mirror.core.SwitchReport;
 import io.ottla.broker.mirror.core.SwitchRules;
 import io.ottla.broker.mirror.source.Source;
 import io.ottla.broker.security.AuditedChanges;
@@ -19,7 +22,7 @@ import io.ottla.common.wire.admin.MirrorChecks;
 import io.ottla.common.wire.admin.MirrorRequest;
 import java.util.List;
 import java.util.Optional;
-import java.util.function.Consumer;
+import java.util.function.Function;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
@@ -36,6 +39,9 @@ public final class MirrorFacade {
   public record Selection(@Nullable List<String> topics, long timeoutMs, boolean dryRun) {}
 
   public record Saved(boolean created, MirrorReport report) {}
+
+  /** @param report null if a broker of 0.4.0 has run the promotion */
+  public record Switched(MirrorReport mirror, @Nullable SwitchReport report) {}
 
   public MirrorFacade(AdminFacade admins, Sources sources, Supplier<MirrorServices> services) {
     this.admins = admins;
@@ -83,36 +89,37 @@ public final class MirrorFacade {
             MirrorRequest.Alter.Action.DELETE));
   }
 
-  public MirrorReport promote(RequestContext context, String name, Selection selection,
+  public Switched promote(RequestContext context, String name, Selection selection, Acceptance acceptance,
       boolean acceptMissingTombstones) {
     return change(context, name, "promote", selection, admin -> {
       MetadataImage image = admin.image();
-      services.get().peers().promote(
+      MirrorPeers.PromoteResponse response = services.get().peers().promote(
           image.broker(MirrorStatus.synchronizer(image))
               .orElseThrow(() -> ErrorCode.LEADER_NOT_AVAILABLE.exception("No broker is active. Retry the request.")),
           new MirrorPeers.PromoteRequest(name, selection.topics(), selection.timeoutMs(), selection.dryRun(),
-              acceptMissingTombstones, admin.caller()));
+              acceptMissingTombstones, acceptance.patterns(), admin.caller()));
+      return Optional.ofNullable(response.report()).map(SwitchReport::requireNoObstacle);
     });
   }
 
   /** Promotes topics as they are, without contacting the source. */
-  public MirrorReport failover(RequestContext context, String name, Selection selection) {
+  public Switched failover(RequestContext context, String name, Selection selection) {
     return change(context, name, "fail over", selection, admin -> {
-      var _ = SwitchRules.select(admin.image(), name, selection.topics());
-      if (!selection.dryRun()) {
-        Switches switches = new Switches(services.get(), name, admin.caller());
-        if (selection.topics() == null) {
-          switches.deselect();
-        }
-        switches.apply(SwitchRules.select(admin.image(), name, selection.topics()).stream()
-            .map(topic -> new MirrorRequest.Switch(name, topic.topic(), topic.topicId(),
-                MirrorRequest.Switch.Action.FAILOVER, 0, null, 0))
-            .toList());
+      SwitchRules.requireNone(SwitchRules.ofNames(admin.image(), name, selection.topics()));
+      Switches switches = new Switches(services.get(), name, admin.caller());
+      if (!selection.dryRun() && selection.topics() == null) {
+        switches.deselect();
       }
+      List<MirrorTopic> topics = SwitchRules.select(admin.image(), name, selection.topics());
+      if (!selection.dryRun()) {
+        switches.apply(topics.stream().map(topic -> new MirrorRequest.Switch(name, topic.topic(), topic.topicId(),
+            MirrorRequest.Switch.Action.FAILOVER, 0, null, 0)).toList());
+      }
+      return Optional.of(SwitchReport.leaving(topics.stream().map(MirrorTopic::topic).toList(), List.of()));
     });
   }
 
-  public MirrorReport attach(RequestContext context, String name, Selection selection) {
+  public Switched attach(RequestContext context, String name, Selection selection) {
     return change(context, name, "attach", selection, admin -> {
       MetadataImage image = admin.image();
       Mirror mirror = MirrorChecks.existing(image.mirrors(), name);
@@ -121,25 +128,25 @@ public final class MirrorFacade {
         plan = sources.call(mirror.source(), mirror.sourceClusterId(), selection.timeoutMs(),
             source -> new Attachment(services.get(), image, mirror, source).plan(selection.topics()));
       } catch (OttlaException e) {
-        SwitchRules.requireNone(e.code() == ErrorCode.INVALID_MIRROR_SOURCE ? List.of(e.getMessage()) : List.of());
+        if (e.code() == ErrorCode.INVALID_MIRROR_SOURCE) {
+          SwitchRules.requireNone(List.of(Obstacle.Kind.MIRROR.of(name, e.getMessage())));
+        }
         throw e;
       }
       new Switches(services.get(), name, admin.caller()).apply(selection.dryRun() ? List.of() : plan);
+      return Optional.of(SwitchReport.leaving(plan.stream().map(MirrorRequest.Switch::topic).toList(), List.of()));
     });
   }
 
-  private MirrorReport change(RequestContext context, String name, String action, Selection selection,
-      Consumer<AuthorizedAdmin> change) {
+  private Switched change(RequestContext context, String name, String action, Selection selection,
+      Function<AuthorizedAdmin, Optional<SwitchReport>> change) {
     AuthorizedAdmin admin = writer(context);
     var _ = MirrorChecks.existing(admin.image().mirrors(), name);
     List<String> entries = selection.dryRun() ? List.of()
         : List.of(action + " " + (selection.topics() == null ? "all topics" : "topics " + selection.topics())
             + " of mirror " + name);
-    var _ = AuditedChanges.run(admin.caller(), entries, () -> {
-      change.accept(admin);
-      return true;
-    });
-    return report(admin.image(), name);
+    Optional<SwitchReport> outcome = AuditedChanges.run(admin.caller(), entries, () -> change.apply(admin));
+    return new Switched(report(admin.image(), name), outcome.orElse(null));
   }
 
   public Verification verify(RequestContext context, String name, String topic, int partition, long offset) {

@@ -1,9 +1,13 @@
 package io.ottla.broker.mirror;
 
+import io.ottla.broker.mirror.core.Acceptance;
 import io.ottla.broker.mirror.core.BrokerStatus;
+import io.ottla.broker.mirror.core.Obstacle;
+import io.ottla.broker.mirror.core.SwitchReport;
 import io.ottla.common.metadata.BrokerRegistration;
 import io.ottla.common.security.Caller;
 import java.util.List;
+import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 
@@ -16,14 +20,23 @@ public interface MirrorPeers {
 
   /**
    * @param topics null for all mirror topics
+   * @param accept the patterns of an {@link Acceptance}; null from a broker of 0.4.0, which expects no report
    * @param caller the client, which the controller authorizes again
    */
   record PromoteRequest(String mirror, @Nullable List<String> topics, long timeoutMs, boolean dryRun,
-      boolean acceptMissingTombstones, Caller caller) {}
+      boolean acceptMissingTombstones, @Nullable List<String> accept, Caller caller) {
+    Acceptance acceptance() {
+      Acceptance named = new Acceptance(Objects.requireNonNullElse(accept, List.of()));
+      return acceptMissingTombstones ? named.withAll(Obstacle.Kind.TOMBSTONES) : named;
+    }
+  }
+
+  /** @param report null from a broker of 0.4.0, which returns its obstacles as an error */
+  record PromoteResponse(@Nullable SwitchReport report) {}
 
   /** The future fails after a few seconds without a response. */
   CompletableFuture<BrokerStatus> status(BrokerRegistration broker, StatusRequest request);
 
   /** Blocks until the broker has responded, and throws its error. Throws INDETERMINATE if there is no response. */
-  void promote(BrokerRegistration broker, PromoteRequest request);
+  PromoteResponse promote(BrokerRegistration broker, PromoteRequest request);
 }

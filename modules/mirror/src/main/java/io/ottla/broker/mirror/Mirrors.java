@@ -3,6 +3,7 @@ package io.ottla.broker.mirror;
 import io.micrometer.core.instrument.MeterRegistry;
 import io.ottla.broker.catalog.MetadataListener;
 import io.ottla.broker.mirror.core.BrokerStatus;
+import io.ottla.broker.mirror.core.SwitchReport;
 import io.ottla.broker.runtime.BrokerView;
 import io.ottla.common.error.ErrorCode;
 import io.ottla.common.metadata.MetadataDelta;
@@ -64,14 +65,15 @@ public final class Mirrors implements MetadataListener, AutoCloseable {
   }
 
   /** Runs a promotion that another broker has authorized. */
-  public void promote(MirrorPeers.PromoteRequest request) {
+  public MirrorPeers.PromoteResponse promote(MirrorPeers.PromoteRequest request) {
     RunningMirror mirror =
         catchUp() ? find(MirrorChecks.existing(view.image().mirrors(), request.mirror()).name()) : null;
     if (mirror == null) {
       throw ErrorCode.LEADER_NOT_AVAILABLE
           .exception("The broker that synchronizes the mirror lacks the current metadata. Retry the request.");
     }
-    mirror.promote(request);
+    SwitchReport report = mirror.promote(request);
+    return new MirrorPeers.PromoteResponse(request.accept() == null ? report.requireNoObstacle() : report);
   }
 
   private boolean catchUp() {

@@ -1,70 +1,95 @@
 package io.ottla.broker.mirror;
 
+import io.ottla.broker.mirror.core.Acceptance;
 import io.ottla.broker.mirror.core.MirrorStatus;
+import io.ottla.broker.mirror.core.Obstacle;
+import io.ottla.broker.mirror.core.Obstacle.Kind;
+import io.ottla.broker.mirror.core.SwitchReport;
 import io.ottla.broker.mirror.core.SwitchRules;
+import io.ottla.broker.mirror.core.UncopiedTopics;
 import io.ottla.broker.mirror.source.Source;
 import io.ottla.broker.mirror.source.SourceLogs;
 import io.ottla.broker.mirror.source.SourceMetadata;
 import io.ottla.broker.runtime.Futures;
 import io.ottla.common.error.ErrorCode;
 import io.ottla.common.error.OttlaException;
+import io.ottla.common.metadata.MetadataImage;
 import io.ottla.common.metadata.mirror.Mirror;
 import io.ottla.common.metadata.mirror.MirrorTopic;
 import io.ottla.common.wire.admin.MirrorChecks;
 import io.ottla.common.wire.admin.MirrorRequest;
 import io.ottla.common.wire.admin.MirrorRequest.Switch.Action;
 import java.util.HashMap;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
-import java.util.stream.Collectors;
-import java.util.stream.Stream;
 
-/** One request to promote topics without losing records. It runs on the synchronizing broker. */
+/**
+ * One request to promote topics without losing records. It runs on the synchronizing broker. The checks continue after
+ * an obstacle, so that one report has all of them.
+ */
 final class Promotion {
   /** The least time for which the source's high watermarks must not change. */
   private static final long QUIET_MS = 2_000;
   private static final long POLL_MS = 100;
+  /** The least time for the remaining checks of a blocked promotion, whose wait may have used up the timeout. */
+  private static final long REPORT_MS = 10_000;
 
   private final MirrorPeers.PromoteRequest request;
+  private final Acceptance acceptance;
   private final MirrorServices services;
   private final Synchronizer synchronizer;
   private final SourceHolder sources;
-  private final long deadlineMs;
+  /** The entries of the report, by id. */
+  private final Map<String, Obstacle> found = new LinkedHashMap<>();
+  private List<MirrorTopic> topics = List.of();
+  private volatile long deadlineMs;
   private boolean committing;
 
   Promotion(MirrorPeers.PromoteRequest request, MirrorServices services, Synchronizer synchronizer,
       SourceHolder sources) {
     this.request = request;
+    this.acceptance = request.acceptance();
     this.services = services;
     this.synchronizer = synchronizer;
     this.sources = sources;
     this.deadlineMs = services.clock().millis() + request.timeoutMs();
   }
 
-  void run() {
+  /** Promotes the topics, unless the request is a dry run or the returned report has an obstacle. */
+  SwitchReport run() {
     try {
+      add(SwitchRules.ofNames(image(), request.mirror(), request.topics()));
       if (!selected().isEmpty() || (request.topics() == null && !mirror().topics().isEmpty())) {
-        promote(sources.get().within(this::remainingMs));
+        checkState();
+        if (!mirror().paused()) {
+          promote(sources.get().within(this::remainingMs));
+        }
+      } else {
+        checkAnyTopic();
       }
     } catch (OttlaException e) {
-      if (!committing && e.code() != ErrorCode.MIRROR_CONFLICT && e.code() != ErrorCode.MIRROR_NOT_FOUND) {
-        SwitchRules.requireNone(List.of(e.getMessage()));
+      if (committing || e.code() == ErrorCode.MIRROR_NOT_FOUND) {
+        throw e;
       }
-      throw e;
+      block(e.getMessage());
     }
+    return SwitchReport.of(topics.stream().map(MirrorTopic::topic).toList(), found.values(), acceptance);
   }
 
   private void promote(Source source) {
-    SwitchRules.requireNone(SwitchRules.ofState(mirror(), selected(), request.acceptMissingTombstones()));
     SourceMetadata metadata = synchronizer.exclusively(remainingMs(), steps -> syncTopics(source, steps));
-    Map<String, List<Long>> first = highWatermarks(source, metadata, ready());
+    Map<String, List<Long>> first = highWatermarks(source, metadata);
     long readAtMs = services.clock().millis();
     awaitCopies(first, readAtMs);
     long quietMs = readAtMs + QUIET_MS - services.clock().millis();
     if (quietMs > remainingMs()) {
-      SwitchRules.requireNone(List.of("timeout_ms is too short: the source must be unchanged for 2 s."));
+      block("timeout_ms is too short: the source must be unchanged for 2 s.");
+    }
+    if (isBlocked()) {
+      deadlineMs = Math.max(deadlineMs, services.clock().millis() + REPORT_MS);
     }
     Futures.sleep(Math.max(0, quietMs));
     var _ = synchronizer.exclusively(remainingMs(), steps -> finish(source, steps, first));
@@ -72,29 +97,44 @@ final class Promotion {
 
   private SourceMetadata syncTopics(Source source, Synchronizer.Steps steps) {
     TopicSync.Result result = steps.topics().run(source, mirror(), Set.of());
-    List<String> named = request.topics();
-    SwitchRules.requireNone(result.problems().entrySet().stream()
-        .filter(problem -> named == null || named.contains(problem.getKey())).map(Map.Entry::getValue).toList());
+    checkState();
+    Map<String, String> problems = result.problems();
+    add(topics.stream().map(MirrorTopic::topic).filter(problems::containsKey)
+        .map(topic -> Kind.STATE.of(topic, Objects.requireNonNull(problems.get(topic)))).toList());
+    if (request.topics() == null) {
+      add(UncopiedTopics.of(image(), mirror(), result.metadata().topics().keySet(), problems));
+    }
+    checkAnyTopic();
     return result.metadata();
   }
 
-  private static Map<String, List<Long>> highWatermarks(Source source, SourceMetadata metadata,
-      List<MirrorTopic> topics) {
-    List<SourceMetadata.Topic> originals = topics.stream().map(metadata::require).toList();
-    SourceLogs.Offsets ends =
-        source.logs().highWatermarks(originals.stream().flatMap(topic -> topic.leaders().values().stream()).toList());
-    return originals.stream().collect(Collectors.toMap(SourceMetadata.Topic::name, ends::of));
+  /** Omits the topics whose high watermarks are unknown, and reports them. */
+  private Map<String, List<Long>> highWatermarks(Source source, SourceMetadata metadata) {
+    SourceLogs.Offsets offsets = source.logs().highWatermarks(healthy().stream()
+        .map(topic -> metadata.topics().get(topic.topic())).filter(Objects::nonNull)
+        .flatMap(topic -> topic.leaders().values().stream()).toList());
+    Map<String, List<Long>> ends = new HashMap<>();
+    for (MirrorTopic topic : healthy()) {
+      try {
+        ends.put(topic.topic(), offsets.of(metadata.require(topic)));
+      } catch (OttlaException e) {
+        add(List.of(Kind.STATE.of(topic.topic(), e.getMessage())));
+      }
+    }
+    return ends;
   }
 
+  /** A promotion that is already blocked waits only for the quiet period, so that its report comes early. */
   private void awaitCopies(Map<String, List<Long>> ends, long readAtMs) {
     while (true) {
-      List<MirrorTopic> topics = ready();
+      checkState();
       long readAgoMs = services.clock().millis() - readAtMs;
-      MirrorStatus status = services.status(services.view().image(), request.mirror());
-      List<String> obstacles = topics.stream().flatMap(topic -> SwitchRules
+      MirrorStatus status = services.status(image(), request.mirror());
+      List<Obstacle> obstacles = healthy().stream().flatMap(topic -> SwitchRules
           .ofProgress(topic, ends.getOrDefault(topic.topic(), List.of()), status, readAgoMs).stream()).toList();
-      if (obstacles.isEmpty() || remainingMs() < POLL_MS || services.view().stopped()) {
-        SwitchRules.requireNone(obstacles);
+      if (obstacles.stream().noneMatch(acceptance::blocks) || remainingMs() < POLL_MS || services.view().stopped()
+          || (readAgoMs >= QUIET_MS && isBlocked())) {
+        add(obstacles);
         return;
       }
       Futures.sleep(POLL_MS);
@@ -103,52 +143,94 @@ final class Promotion {
 
   private boolean finish(Source source, Synchronizer.Steps steps, Map<String, List<Long>> first) {
     SourceMetadata metadata = syncTopics(source, steps);
-    List<MirrorTopic> topics = ready();
-    Map<String, GroupSync.Target> targets = new HashMap<>();
-    for (MirrorTopic topic : topics) {
-      List<Long> ends = first.getOrDefault(topic.topic(), List.of());
-      targets.put(topic.topic(),
-          new GroupSync.Target(topic.topicId(), number -> number < ends.size() ? ends.get(number) : null));
-    }
-    GroupSync.Result groups = steps.groups().run(source, mirror(), metadata.brokers(), targets, true);
-    SwitchRules.requireNone(Stream.concat(groups.problems().stream(), groups.skipped().stream()
-        .map(group -> "The offsets of group " + group.group() + " are not copied. " + group.reason())).toList());
-    MirrorStatus status = services.status(services.view().image(), request.mirror());
+    MirrorStatus copies = services.status(image(), request.mirror());
+    add(healthy().stream().flatMap(
+        topic -> SwitchRules.ofLeaders(topic, first.getOrDefault(topic.topic(), List.of()).size(), copies).stream())
+        .toList());
+    checkGroups(source, steps, metadata, copies);
+    MirrorStatus status = services.status(image(), request.mirror());
     Map<String, List<Long>> second =
-        highWatermarks(source, source.metadata(topics.stream().map(MirrorTopic::topic).toList()), topics);
-    SwitchRules.requireNone(SwitchRules.ofWrites(topics, first, second, status));
+        highWatermarks(source, source.metadata(healthy().stream().map(MirrorTopic::topic).toList()));
+    add(SwitchRules.ofWrites(healthy(), first, second, status));
     if (!synchronizer.isActive()) {
-      SwitchRules.requireNone(List.of("Another broker has taken over the synchronization. Retry the request."));
+      block("Another broker has taken over the synchronization. Retry the request.");
     }
-    if (!request.dryRun()) {
-      committing = true;
-      Switches switches = new Switches(services, request.mirror(), request.caller());
-      if (request.topics() == null) {
-        switches.deselect();
-      }
-      switches.apply(topics.stream()
-          .map(topic -> new MirrorRequest.Switch(topic.mirror(), topic.topic(), topic.topicId(),
-              request.acceptMissingTombstones() ? Action.PROMOTE_WITHOUT_TOMBSTONES : Action.PROMOTE,
-              Objects.requireNonNull(second.get(topic.topic())).size(), null, 0))
-          .toList());
+    if (!request.dryRun() && !isBlocked()) {
+      commit(second);
       steps.sourceEnds().putAll(second);
     }
     return true;
   }
 
+  private void checkGroups(Source source, Synchronizer.Steps steps, SourceMetadata metadata, MirrorStatus copies) {
+    Map<String, GroupSync.Target> targets = new HashMap<>();
+    for (MirrorTopic topic : healthy()) {
+      targets.put(topic.topic(),
+          new GroupSync.Target(topic.topicId(), number -> copies.endOffset(topic.topicId(), number)));
+    }
+    GroupSync.Result groups = steps.groups().run(source, mirror(), metadata.brokers(), targets, true);
+    groups.problems().forEach(this::block);
+    add(groups.skipped().stream().map(group -> Kind.GROUP.of(group.group(),
+        "The offsets of group " + group.group() + " are not copied. " + group.reason())).toList());
+  }
+
+  private void commit(Map<String, List<Long>> ends) {
+    committing = true;
+    Switches switches = new Switches(services, request.mirror(), request.caller());
+    if (request.topics() == null) {
+      switches.deselect();
+    }
+    switches.apply(topics.stream()
+        .map(topic -> new MirrorRequest.Switch(topic.mirror(), topic.topic(), topic.topicId(),
+            acceptance.blocks(SwitchRules.missingTombstones(topic)) ? Action.PROMOTE
+                : Action.PROMOTE_WITHOUT_TOMBSTONES,
+            Objects.requireNonNull(ends.get(topic.topic())).size(), null, 0))
+        .toList());
+  }
+
+  /** Reads the selected topics again, and reports the obstacles in their state. */
+  private void checkState() {
+    topics = selected();
+    add(SwitchRules.ofNames(image(), request.mirror(), request.topics()));
+    add(SwitchRules.ofState(mirror(), topics));
+  }
+
+  private void checkAnyTopic() {
+    if (request.topics() == null && image().mirrors().topicsOf(request.mirror()).isEmpty()) {
+      block("The mirror has no topics to promote. Select topics that the source has.");
+    }
+  }
+
+  /** Returns the selected topics whose state is no obstacle. */
+  private List<MirrorTopic> healthy() {
+    return topics.stream().filter(topic -> !found.containsKey(Kind.STATE.of(topic.topic(), "").id())).toList();
+  }
+
+  private void add(List<Obstacle> obstacles) {
+    obstacles.forEach(obstacle -> found.putIfAbsent(obstacle.id(), obstacle));
+  }
+
+  /** The obstacles of the whole mirror have the same name, so their messages are joined. */
+  private void block(String message) {
+    Obstacle obstacle = Kind.MIRROR.of(request.mirror(), message);
+    found.merge(obstacle.id(), obstacle, (old, _) -> old.message().contains(message) ? old
+        : Kind.MIRROR.of(old.name(), old.message() + " " + message));
+  }
+
+  private boolean isBlocked() {
+    return found.values().stream().anyMatch(acceptance::blocks);
+  }
+
+  private MetadataImage image() {
+    return services.view().image();
+  }
+
   private Mirror mirror() {
-    return MirrorChecks.existing(services.view().image().mirrors(), request.mirror());
+    return MirrorChecks.existing(image().mirrors(), request.mirror());
   }
 
   private List<MirrorTopic> selected() {
-    return SwitchRules.select(services.view().image(), mirror().name(), request.topics());
-  }
-
-  /** Returns the selected topics, unless their state is an obstacle. */
-  private List<MirrorTopic> ready() {
-    List<MirrorTopic> topics = selected();
-    SwitchRules.requireNone(SwitchRules.ofState(mirror(), topics, request.acceptMissingTombstones()));
-    return topics;
+    return SwitchRules.select(image(), mirror().name(), request.topics());
   }
 
   private long remainingMs() {

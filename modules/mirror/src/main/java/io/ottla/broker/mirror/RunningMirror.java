@@ -2,6 +2,7 @@ package io.ottla.broker.mirror;
 
 import io.micrometer.core.instrument.MeterRegistry;
 import io.ottla.broker.mirror.core.BrokerStatus;
+import io.ottla.broker.mirror.core.SwitchReport;
 import io.ottla.broker.partition.CopyLeader;
 import io.ottla.broker.partition.LocalReplica;
 import io.ottla.broker.runtime.Futures;
@@ -119,12 +120,12 @@ final class RunningMirror implements AutoCloseable {
                 null, null));
   }
 
-  void promote(MirrorPeers.PromoteRequest request) {
+  SwitchReport promote(MirrorPeers.PromoteRequest request) {
     if (!synchronizer.isActive()) {
       throw ErrorCode.LEADER_NOT_AVAILABLE
           .exception("Another broker has taken over the mirror's synchronization. Retry the request.");
     }
-    new Promotion(request, services, synchronizer, sources).run();
+    return new Promotion(request, services, synchronizer, sources).run();
   }
 
   /** Waits for no thread, so that a silent source cannot delay a shutdown. */

@@ -127,10 +127,8 @@ final class Synchronizer {
       int partitions = TopicImage.partitionCount(image.topic(topic.topicId()).orElse(null));
       // Without topic ids, only the records show that the offsets belong to the same topic.
       if (topic.sourceTopicId() != null || progress.isChecked(topic.topicId(), partitions, PERIOD_MS)) {
-        targets.put(topic.topic(), new GroupSync.Target(topic.topicId(), number -> {
-          BrokerStatus.Partition partition = progress.partition(topic.topicId(), number);
-          return partition == null ? null : partition.endOffset();
-        }));
+        targets.put(topic.topic(),
+            new GroupSync.Target(topic.topicId(), number -> progress.endOffset(topic.topicId(), number)));
       }
     }
     GroupSync.Result copied;
@@ -199,7 +197,7 @@ final class Synchronizer {
   <T> T exclusively(long timeoutMs, Function<Steps, T> action) {
     try {
       if (!lock.tryLock(timeoutMs, TimeUnit.MILLISECONDS)) {
-        throw ErrorCode.MIRROR_CONFLICT.exception("No topic was changed. The synchronization has not finished in time. "
+        throw ErrorCode.MIRROR_CONFLICT.exception("The synchronization has not finished in time. "
             + Objects.requireNonNullElse(status.error(), "The source may be unreachable."));
       }
     } catch (InterruptedException e) {

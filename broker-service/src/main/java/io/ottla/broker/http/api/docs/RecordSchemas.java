@@ -54,7 +54,11 @@ public final class RecordSchemas {
       @Schema(description = "With status 410 of the metadata log: the index of its first entry.") long logStartIndex,
       @Schema(description = "With 42211 or 42215 of an atomic write: the first invalid "
           + "records.") List<SchemaViolation> errors,
-      @Schema(description = "If no receipt was accepted: the result of each one.") List<Object> results) {}
+      @Schema(description = "If no receipt was accepted: the result of each one.") List<Object> results,
+      @Schema(description = "With 40919 of a switch: each obstacle's `kind`, `name` and `message`, and whether it is "
+          + "`acceptable`.") List<Object> obstacles,
+      @Schema(description = "With `obstacles`: the entries that do not prevent the switch.") List<Object> leftBehind,
+      @Schema(description = "With `obstacles`: the number of entries beyond 1,000 in each list.") int unlisted) {}
 
   @Schema(description = "The request has failed, or its outcome is unknown. `offsets` is present if the records "
       + "failed individually.")

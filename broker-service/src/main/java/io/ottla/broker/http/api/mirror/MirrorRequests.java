@@ -1,6 +1,7 @@
 package io.ottla.broker.http.api.mirror;
 
 import io.ottla.broker.mirror.MirrorFacade;
+import io.ottla.broker.mirror.core.Acceptance;
 import io.ottla.common.error.ErrorCode;
 import io.ottla.common.metadata.TopicName;
 import io.ottla.common.metadata.mirror.Mirror;
@@ -60,10 +61,16 @@ final class MirrorRequests {
   record MirrorPromotion(@Nullable List<@NotNull String> topics, @Schema(description = ALL) @Nullable Boolean all,
       @Schema(minimum = "1", maximum = "3600000", defaultValue = "30000") @Nullable Long timeoutMs,
       @Schema(description = DRY_RUN, defaultValue = "false") @Nullable Boolean dryRun,
-      @Schema(description = "Also promotes topics with `may_lack_tombstones`.",
+      @Schema(description = "The obstacles to accept, each as `KIND:NAME`. A trailing `*` matches any suffix of the "
+          + "name.") @Nullable List<@NotNull String> accept,
+      @Schema(description = "Accepts `tombstones:*`.",
           defaultValue = "false") @Nullable Boolean acceptMissingTombstones) {
     MirrorFacade.Selection selection() {
       return new MirrorSwitch(topics, all, timeoutMs, dryRun).selection();
+    }
+
+    Acceptance acceptance() {
+      return Acceptance.parse(Objects.requireNonNullElse(accept, List.of()));
     }
   }
 }

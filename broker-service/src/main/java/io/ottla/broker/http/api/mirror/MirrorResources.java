@@ -4,7 +4,9 @@ import static com.fasterxml.jackson.annotation.JsonInclude.Include.NON_NULL;
 
 import com.fasterxml.jackson.annotation.JsonInclude;
 import io.ottla.broker.http.api.docs.ApiDoc;
+import io.ottla.broker.mirror.MirrorFacade;
 import io.ottla.broker.mirror.core.MirrorReport;
+import io.ottla.broker.mirror.core.SwitchReport;
 import io.ottla.broker.mirror.source.Source;
 import io.ottla.common.metadata.mirror.Mirror;
 import io.ottla.common.metadata.mirror.MirrorTopic;
@@ -37,16 +39,38 @@ final class MirrorResources {
       @Schema(description = "`active` or `paused`.") String state,
       @Schema(description = "Why the last synchronization of topics and groups has failed.") @Nullable String error,
       @Schema(description = "Up to 100 groups whose offsets are not copied.") List<SkippedGroup> skippedGroups,
-      List<MirrorTopicResource> mirrorTopics) {
+      List<MirrorTopicResource> mirrorTopics,
+      @Schema(description = "Only after a switch.") @JsonInclude(NON_NULL) @Nullable MirrorSwitchReport report) {
     static MirrorResource of(MirrorReport report) {
+      return of(new MirrorFacade.Switched(report, null));
+    }
+
+    static MirrorResource of(MirrorFacade.Switched switched) {
+      MirrorReport report = switched.mirror();
+      SwitchReport outcome = switched.report();
       Mirror mirror = report.mirror();
       return new MirrorResource(mirror.name(), mirror.source(), mirror.topics(), mirror.excludeTopics(),
           mirror.groups(), mirror.excludeGroups(), mirror.sourceClusterId(), mirror.paused() ? "paused" : "active",
           report.error(),
           report.skippedGroups().stream().map(one -> new SkippedGroup(one.group(), one.reason())).toList(),
-          report.topics().stream().map(topic -> MirrorTopicResource.of(topic, false)).toList());
+          report.topics().stream().map(topic -> MirrorTopicResource.of(topic, false)).toList(),
+          outcome == null ? null : MirrorSwitchReport.of(outcome));
     }
   }
+
+  record MirrorSwitchReport(
+      @Schema(description = "The topics that the request has switched, or would switch.") List<String> topics,
+      @Schema(description = "What the switch does not take over from the source.") List<MirrorObstacle> leftBehind,
+      @Schema(description = "The number of entries beyond the first 1,000.") int unlisted) {
+    static MirrorSwitchReport of(SwitchReport report) {
+      return new MirrorSwitchReport(report.topics(), report.leftBehind().stream()
+          .map(one -> new MirrorObstacle(one.kind().label(), one.name(), one.message(), one.acceptable())).toList(),
+          report.unlisted());
+    }
+  }
+
+  record MirrorObstacle(String kind, String name, String message,
+      @Schema(description = "Whether a promotion's `accept` can name the entry.") boolean acceptable) {}
 
   record SkippedGroup(String group, String reason) {}
 

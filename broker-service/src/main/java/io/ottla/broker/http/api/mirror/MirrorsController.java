@@ -126,18 +126,20 @@ public final class MirrorsController {
   @Operation(operationId = "promoteMirror", summary = "Make mirror topics writable without losing records",
       description = """
           Stop the source's producers and consumers first. The request waits until the topics and their groups' \
-          offsets are complete, and the source has been unchanged for 2 s.""")
+          offsets are complete, and the source has been unchanged for 2 s. Anything that would stay behind is \
+          listed in the `obstacles` of a 409 response, until the mirror excludes it or `accept` names it.""")
   @ApiResponse(responseCode = "200", description = DESCRIPTION)
   @ApiDoc(errors = {NO_MIRROR, MIRROR_CONFLICT}, example = TOPICS)
   @PostMapping("/{mirror}/promote")
   MirrorResource promote(RequestContext context, @PathVariable String mirror,
       @Valid @RequestBody MirrorRequests.MirrorPromotion body) {
-    return MirrorResource
-        .of(mirrors.promote(context, mirror, body.selection(), Boolean.TRUE.equals(body.acceptMissingTombstones())));
+    return MirrorResource.of(mirrors.promote(context, mirror, body.selection(), body.acceptance(),
+        Boolean.TRUE.equals(body.acceptMissingTombstones())));
   }
 
   @Operation(operationId = "failOverMirror", summary = "Make mirror topics writable without the source",
-      description = "Records that are not copied yet are lost, and new records get their offsets.")
+      description = "Records that are not copied yet are lost, and new records get their offsets. The response lists "
+          + "the known losses in `report.left_behind`.")
   @ApiResponse(responseCode = "200", description = DESCRIPTION)
   @ApiDoc(errors = {NO_MIRROR, MIRROR_CONFLICT}, example = TOPICS)
   @PostMapping("/{mirror}/failover")

@@ -36,6 +36,12 @@ public record MirrorStatus(Map<TopicIdPartition, BrokerStatus.Partition> partiti
     return partitions.get(new TopicIdPartition(topicId, number));
   }
 
+  /** Returns a partition's local high watermark, or null if it is unknown. */
+  public @Nullable Long endOffset(UUID topicId, int number) {
+    BrokerStatus.Partition partition = partition(topicId, number);
+    return partition == null ? null : partition.endOffset();
+  }
+
   /** Returns whether a topic's first partitions have passed the overlap check, and have been fetched within a time. */
   public boolean isChecked(UUID topicId, int count, long withinMs) {
     List<Long> ages = all(topicId, count, BrokerStatus.Partition::checkedAgoMs);

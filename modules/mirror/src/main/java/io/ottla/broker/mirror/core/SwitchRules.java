@@ -1,6 +1,6 @@
 package io.ottla.broker.mirror.core;
 
-import io.ottla.common.error.ErrorCode;
+import io.ottla.broker.mirror.core.Obstacle.Kind;
 import io.ottla.common.metadata.MetadataImage;
 import io.ottla.common.metadata.mirror.Mirror;
 import io.ottla.common.metadata.mirror.MirrorTopic;
@@ -10,12 +10,12 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Objects;
+import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
-/** Finds the obstacles to a promotion, as sentences for the operator. */
+/** Finds the obstacles to a promotion in the state of topics and partitions. */
 public final class SwitchRules {
   static final String NO_LEADER = "The partition has no leader, or its leader has not responded.";
-  private static final int MAX_LISTED = 10;
 
   private SwitchRules() {
   }
@@ -24,25 +24,37 @@ public final class SwitchRules {
   public static List<MirrorTopic> select(MetadataImage image, String mirror, @Nullable List<String> names) {
     Map<String, MirrorTopic> known = image.mirrors().topicsOf(mirror);
     Collection<String> wanted = names == null ? known.keySet() : names;
-    requireNone(wanted.stream().filter(name -> !known.containsKey(name))
-        .map(name -> "Topic " + name + " is not a mirror topic of this mirror.").toList());
-    return wanted.stream().distinct().map(name -> Objects.requireNonNull(known.get(name)))
+    return wanted.stream().distinct().map(known::get).filter(Objects::nonNull)
         .filter(topic -> topic.state() != MirrorTopic.State.PROMOTED).toList();
   }
 
+  /** Returns the names of a request that are not topics of the mirror. */
+  public static List<Obstacle> ofNames(MetadataImage image, String mirror, @Nullable List<String> names) {
+    return names == null ? List.of()
+        : names.stream().distinct().filter(name -> !image.mirrors().topicsOf(mirror).containsKey(name))
+            .map(name -> Kind.STATE.of(name, "Topic " + name + " is not a mirror topic of this mirror.")).toList();
+  }
+
   /** Returns the obstacles that no waiting removes. */
-  public static List<String> ofState(Mirror mirror, List<MirrorTopic> topics, boolean acceptMissingTombstones) {
-    List<String> obstacles = new ArrayList<>(mirror.paused() ? List.of("The mirror is paused.") : List.of());
+  public static List<Obstacle> ofState(Mirror mirror, List<MirrorTopic> topics) {
+    List<Obstacle> obstacles = new ArrayList<>();
+    if (mirror.paused()) {
+      obstacles.add(Kind.MIRROR.of(mirror.name(), "The mirror is paused."));
+    }
     for (MirrorTopic topic : topics) {
       if (topic.failure() != null) {
-        obstacles.add("Topic " + topic.topic() + " has failed (" + topic.failure().name().toLowerCase(Locale.ROOT)
-            + "). Fail it over, or delete it to copy it again.");
-      } else if (topic.mayLackTombstones() && !acceptMissingTombstones) {
-        obstacles.add("Topic " + topic.topic() + " may lack tombstones. Delete it to copy it again, or set "
-            + "accept_missing_tombstones.");
+        obstacles.add(Kind.STATE.of(topic.topic(), "Topic " + topic.topic() + " has failed ("
+            + topic.failure().name().toLowerCase(Locale.ROOT) + "). Fail it over, or delete it to copy it again."));
+      } else if (topic.mayLackTombstones()) {
+        obstacles.add(missingTombstones(topic));
       }
     }
     return obstacles;
+  }
+
+  public static Obstacle missingTombstones(MirrorTopic topic) {
+    return Kind.TOMBSTONES.of(topic.topic(), "Topic " + topic.topic() + " may lack tombstones, so it may keep keys "
+        + "that the source has deleted. Before a switch, you can delete the topic to copy it again.");
   }
 
   /**
@@ -51,13 +63,13 @@ public final class SwitchRules {
    * @param readAgoMs the time from the reading of the high watermarks to the request for the status. An overlap check
    *     counts only if the source has confirmed it since then.
    */
-  public static List<String> ofProgress(MirrorTopic topic, List<Long> sourceEnds, MirrorStatus status,
+  public static List<Obstacle> ofProgress(MirrorTopic topic, List<Long> sourceEnds, MirrorStatus status,
       long readAgoMs) {
-    List<String> obstacles = new ArrayList<>();
+    List<Obstacle> obstacles = new ArrayList<>();
     for (int number = 0; number < sourceEnds.size(); number++) {
       String obstacle = ofPartition(status.partition(topic.topicId(), number), sourceEnds.get(number), readAgoMs);
       if (obstacle != null) {
-        obstacles.add("Partition " + topic.topic() + "-" + number + ": " + obstacle);
+        obstacles.add(ofPartition(Kind.PARTITION, topic.topic(), number, obstacle));
       }
     }
     return obstacles;
@@ -80,24 +92,39 @@ public final class SwitchRules {
         : null;
   }
 
-  /** Returns the topics whose high watermarks have changed in the source, or differ from the local ones. */
-  public static List<String> ofWrites(List<MirrorTopic> topics, Map<String, List<Long>> first,
+  public static Obstacle ofPartition(Kind kind, String topic, int number, String message) {
+    String name = topic + "-" + number;
+    return kind.of(name, "Partition " + name + ": " + message);
+  }
+
+  /** Returns those of a topic's first partitions whose local high watermark is unknown. */
+  public static List<Obstacle> ofLeaders(MirrorTopic topic, int count, MirrorStatus status) {
+    return IntStream.range(0, count).filter(number -> status.endOffset(topic.topicId(), number) == null)
+        .mapToObj(number -> ofPartition(Kind.PARTITION, topic.topic(), number, NO_LEADER)).toList();
+  }
+
+  /**
+   * Returns the topics whose high watermarks have changed in the source, or are below the local ones. A copy that ends
+   * earlier is the subject of {@link #ofProgress}, because the operator may have accepted the cause.
+   */
+  public static List<Obstacle> ofWrites(List<MirrorTopic> topics, Map<String, List<Long>> first,
       Map<String, List<Long>> second, MirrorStatus status) {
-    return topics.stream().filter(topic -> {
+    List<Obstacle> obstacles = new ArrayList<>();
+    for (MirrorTopic topic : topics) {
       List<Long> ends = second.get(topic.topic());
-      return ends == null || !ends.equals(first.get(topic.topic()))
-          || !ends.equals(status.all(topic.topicId(), ends.size(), BrokerStatus.Partition::endOffset));
-    }).map(topic -> "Topic " + topic.topic() + " is still changing in the source. Stop its producers, and block "
-        + "their writes.").toList();
+      if (ends == null || !ends.equals(first.get(topic.topic())) || IntStream.range(0, ends.size()).anyMatch(
+          number -> Objects.requireNonNullElse(status.endOffset(topic.topicId(), number), 0L) > ends.get(number))) {
+        obstacles.add(Kind.WRITES.of(topic.topic(), "Topic " + topic.topic() + " is still changing in the source. "
+            + "Stop its producers, and block their writes."));
+      } else {
+        obstacles.addAll(ofLeaders(topic, ends.size(), status));
+      }
+    }
+    return obstacles;
   }
 
   /** Throws MIRROR_CONFLICT with the obstacles, if there are any. */
-  public static void requireNone(List<String> obstacles) {
-    if (!obstacles.isEmpty()) {
-      throw ErrorCode.MIRROR_CONFLICT.exception("No topic was changed. "
-          + String.join(" ", obstacles.subList(0, Math.min(MAX_LISTED, obstacles.size())))
-          + (obstacles.size() > MAX_LISTED ? " There are " + (obstacles.size() - MAX_LISTED) + " more obstacles."
-              : ""));
-    }
+  public static void requireNone(List<Obstacle> obstacles) {
+    var _ = SwitchReport.of(List.of(), obstacles, Acceptance.NONE).requireNoObstacle();
   }
 }

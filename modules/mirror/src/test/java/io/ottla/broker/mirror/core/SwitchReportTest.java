@@ -1,0 +1,79 @@
+package io.ottla.broker.mirror.core;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.ottla.broker.mirror.core.Obstacle.Kind;
+import io.ottla.common.error.OttlaException;
+import io.ottla.common.metadata.MetadataImage;
+import io.ottla.common.metadata.mirror.Mirror;
+import io.ottla.common.wire.admin.MirrorChecks;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.Test;
+
+/** Tests which entries the report of a switch has, and which of them block it. */
+class SwitchReportTest {
+  private static Mirror mirror(List<String> topics, List<String> excluded) {
+    return new Mirror("m", "old", "c", topics, excluded, List.of("*"), List.of(""), false);
+  }
+
+  @Test
+  void anAcceptanceCoversOnlyItsKindAndName() {
+    List<Obstacle> found = List.of(Kind.TOPIC.of("pay", ""), Kind.GROUP.of("pay", ""), Kind.TOPIC.of("payments", ""),
+        Kind.GROUP.of("", ""), Kind.SETTING.of("pay/a", ""), Kind.LOCAL_SETTING.of("pay/b", ""),
+        Kind.WRITES.of("pay", ""));
+    SwitchReport report =
+        SwitchReport.of(List.of(), found, Acceptance.parse(List.of("topic:pay", "group:", "setting:pay/*")));
+    assertThat(report.obstacles()).map(Obstacle::id).containsExactly("group:pay", "topic:payments", "writes:pay");
+    assertThat(report.leftBehind()).map(Obstacle::id)
+        .containsExactly("topic:pay", "group:", "setting:pay/a", "local_setting:pay/b");
+  }
+
+  @Test
+  void anAcceptanceNeedsAnAcceptableKind() {
+    for (String pattern : List.of("*", "pay", "topic", "writes:pay", "partition:*")) {
+      assertThatThrownBy(() -> Acceptance.parse(List.of(pattern))).hasMessageContaining("KIND:NAME");
+    }
+    assertThat(new Acceptance(List.of("*")).blocks(Kind.WRITES.of("pay", ""))).isTrue();
+  }
+
+  @Test
+  void anObstacleBeyondTheLimitOfTheListsStillBlocks() {
+    List<Obstacle> found =
+        IntStream.range(0, 1_500).mapToObj(i -> Kind.GROUP.of(i < 1_499 ? "test" + i : "billing", "Why.")).toList();
+    SwitchReport report = SwitchReport.of(List.of(), found, Acceptance.parse(List.of("group:test*")));
+    assertThatThrownBy(report::requireNoObstacle).isInstanceOfSatisfying(OttlaException.class,
+        e -> assertThat(e.details()).containsEntry("unlisted", 499).containsEntry("obstacles",
+            List.of(Map.of("kind", "group", "name", "billing", "message", "Why.", "acceptable", true))));
+  }
+
+  @Test
+  void everyMatchingTopicWithoutACopyIsReportedWithItsCause() {
+    Mirror mirror = mirror(List.of("*", "ordres", "gone"), List.of("__canary", "gone"));
+    assertThat(UncopiedTopics.of(MetadataImage.EMPTY, mirror,
+        Set.of("__consumer_offsets", "__transaction_state", "__canary", "__heartbeat"), Map.of("secret", "No READ.")))
+        .satisfiesExactly(one -> assertThat(one.message()).contains("__heartbeat", "a pattern that starts with __"),
+            one -> assertThat(one.message()).contains("ordres", "no topic of that name"),
+            one -> assertThat(one.message()).contains("secret", "No READ."));
+  }
+
+  @Test
+  void aTopicWithTwoUnderscoresIsCopiedIfItIsNamedAndNotInternal() {
+    Mirror mirror = mirror(List.of("*", "__connect_offsets", "__consumer*"), List.of());
+    MirrorChecks.validate(mirror);
+    assertThat(List.of("__connect_offsets", "__consumer_x", "__consumer_offsets", "__other"))
+        .filteredOn(mirror::selectsTopic).containsExactly("__connect_offsets", "__consumer_x");
+    assertThatThrownBy(() -> MirrorChecks.validate(mirror(List.of("__consumer_offsets"), List.of())))
+        .hasMessageContaining("is internal");
+  }
+
+  @Test
+  void theGroupWithTheEmptyNameCanBeExcluded() {
+    Mirror mirror = mirror(List.of("*"), List.of());
+    MirrorChecks.validate(mirror);
+    assertThat(List.of("", "billing")).filteredOn(mirror::selectsGroup).containsExactly("billing");
+  }
+}
