@@ -28,10 +28,12 @@ import org.junit.jupiter.api.extension.ExtensionContext;
 
 /**
  * Apache Kafka on loopback. Node 1 is a broker and the only controller, and further nodes are brokers. Anonymous
- * clients are super users. The user {@link #USER} authenticates with SASL over TLS, and has no ACLs at first.
+ * clients are super users. The user {@link #USER} authenticates with SASL over TLS, and has no ACLs at first. The
+ * same applies to {@link #APPLICATION}.
  */
 public final class ApacheKafka implements BeforeAllCallback, AfterAllCallback {
   public static final String USER = "mirror";
+  public static final String APPLICATION = "app";
   public static final String PASSWORD = "a-secret-of-the-source";
   public static final String CLUSTER_ID = "ApacheKafkaForMirrorsA";
   private static final Duration START_LIMIT = Duration.ofMinutes(3);
@@ -40,12 +42,19 @@ public final class ApacheKafka implements BeforeAllCallback, AfterAllCallback {
   private final Map<Integer, Process> processes = new HashMap<>();
   private final Map<Integer, Integer> ports = new TreeMap<>();
   private final Map<Integer, Integer> securePorts = new TreeMap<>();
+  private String moreSettings = "";
   private Path home;
   private Path jars;
   private OrphanGuard guard;
 
   public ApacheKafka(int count) {
     this.count = count;
+  }
+
+  /** Adds a setting of all nodes, before they start. */
+  public ApacheKafka with(String name, String value) {
+    moreSettings += name + "=" + value + "\n";
+    return this;
   }
 
   @Override
@@ -69,7 +78,7 @@ public final class ApacheKafka implements BeforeAllCallback, AfterAllCallback {
     for (int id = 1; id <= count; id++) {
       ports.put(id, free.next());
       securePorts.put(id, free.next());
-      Files.writeString(settingsFile(id), settings(id, controllerPort));
+      Files.writeString(settingsFile(id), settings(id, controllerPort) + moreSettings);
       assertThat(java(id, "kafka.tools.StorageTool", "format", "--cluster-id", CLUSTER_ID, "--config",
           settingsFile(id).toString()).waitFor()).as("the exit status of the storage tool").isZero();
       launch(id);
@@ -89,7 +98,7 @@ public final class ApacheKafka implements BeforeAllCallback, AfterAllCallback {
         ssl.keystore.type=PEM
         ssl.keystore.location=%s
         sasl.enabled.mechanisms=PLAIN
-        listener.name.sasl_ssl.plain.sasl.jaas.config=%s required user_%s="%s";
+        listener.name.sasl_ssl.plain.sasl.jaas.config=%s required user_%s="%s" user_%s="%s";
         authorizer.class.name=org.apache.kafka.metadata.authorizer.StandardAuthorizer
         super.users=User:ANONYMOUS
         auto.create.topics.enable=true
@@ -106,8 +115,8 @@ public final class ApacheKafka implements BeforeAllCallback, AfterAllCallback {
         log.initial.task.delay.ms=1000
         """.formatted(id == 1 ? "broker,controller" : "broker", id, ports.get(id), securePorts.get(id),
         id == 1 ? ",CONTROLLER://127.0.0.1:" + controllerPort : "", controllerPort, logDirectory(id),
-        home.resolve("store.pem"), "org.apache.kafka.common.security.plain.PlainLoginModule", USER, PASSWORD, count,
-        count);
+        home.resolve("store.pem"), "org.apache.kafka.common.security.plain.PlainLoginModule", USER, PASSWORD,
+        APPLICATION, PASSWORD, count, count);
   }
 
   private Path settingsFile(int id) {

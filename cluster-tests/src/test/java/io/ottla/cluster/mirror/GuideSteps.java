@@ -64,6 +64,26 @@ final class GuideSteps implements AutoCloseable {
   void next(String heading) throws IOException, InterruptedException {
     Block block = blocks.removeFirst();
     assertThat(block.heading()).isEqualTo(heading);
+    run(block);
+  }
+
+  /** Runs the next block of a section, regardless of the sections before it. */
+  void nextIn(String heading) throws IOException, InterruptedException {
+    Block block = blocks.stream().filter(one -> one.heading().equals(heading)).findFirst().orElseThrow();
+    blocks.remove(block);
+    run(block);
+  }
+
+  boolean hasNextIn(String heading) {
+    return blocks.stream().anyMatch(one -> one.heading().equals(heading));
+  }
+
+  /** Omits a section that another test runs. */
+  void skip(String heading) {
+    assertThat(blocks.removeIf(block -> block.heading().equals(heading))).as(heading).isTrue();
+  }
+
+  private void run(Block block) throws IOException, InterruptedException {
     for (MatchResult step : COMMAND.matcher(block.text()).results().toList()) {
       String command = step.group(2);
       for (var replacement : replacements.entrySet()) {

@@ -140,16 +140,23 @@ class MigrationGuideIT {
   }
 
   private void connect(GuideSteps guide) throws IOException, InterruptedException {
+    prepare(guide, home, KAFKA, mirrors, NAME);
+    guide.skip(OpenKafkaMigrationIT.SECTION);
+    guide.next("Connect to Kafka");
+  }
+
+  /** Provides the tool, the addresses and the source file that the guide uses. */
+  static void prepare(GuideSteps guide, Path home, ApacheKafka kafka, MirrorApi mirrors, String name)
+      throws IOException {
     Path tool = Files.createDirectory(home.resolve("bin")).resolve("kafka-acls.sh");
     Files.writeString(tool, "exec '%s/bin/java' -XX:TieredStopAtLevel=1 -XX:+UseSerialGC -cp '%s/kafka/*' %s \"$@\""
         .formatted(System.getProperty("java.home"), CLIENTS, "org.apache.kafka.tools.AclCommand"));
     Files.setPosixFilePermissions(tool, PosixFilePermissions.fromString("rwx------"));
     Files.createFile(home.resolve("admin.properties"));
-    guide.replace("kafka-1.example.org:9092", KAFKA.bootstrapServers());
-    guide.next("Connect to Kafka");
-    mirrors.writeSource("old", guide.sourceFile().replace("kafka-1.example.org:9093", KAFKA.secureAddress())
+    guide.replace("kafka-1.example.org:9092", kafka.bootstrapServers());
+    mirrors.writeSource("old", guide.sourceFile().replace("kafka-1.example.org:9093", kafka.secureAddress())
         .replace("SECRET", ApacheKafka.PASSWORD));
-    Files.copy(KAFKA.certificate(), ClusterHarness.place(NAME + "-sources").resolve("old-ca.crt"),
+    Files.copy(kafka.certificate(), ClusterHarness.place(name + "-sources").resolve("old-ca.crt"),
         StandardCopyOption.REPLACE_EXISTING);
   }
 
