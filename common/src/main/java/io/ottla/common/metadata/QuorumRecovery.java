@@ -10,6 +10,9 @@ import java.util.UUID;
  * is stored in cluster settings that users cannot change.
  */
 public final class QuorumRecovery {
+  /** The amount by which a recovery raises the leader epochs. */
+  public static final int EPOCH_MARGIN = 1_000_000;
+
   private static final String EPOCH = "quorum.recovery.epoch";
   private static final String IN_PROGRESS = "quorum.recovery.in.progress";
   private static final ConfigResource LOSSY = new ConfigResource(ConfigResource.Type.CLUSTER, "lossy brokers");
@@ -29,6 +32,11 @@ public final class QuorumRecovery {
    */
   public static boolean inProgress(MetadataImage image) {
     return image.clusterConfig(IN_PROGRESS).isPresent();
+  }
+
+  /** Returns whether a recovery lies between two leader epochs of a partition, judging by their distance. */
+  public static boolean separates(int earlierLeaderEpoch, int laterLeaderEpoch) {
+    return laterLeaderEpoch - earlierLeaderEpoch > EPOCH_MARGIN / 2;
   }
 
   /** Returns whether a recovery has started at or after a time in milliseconds since 1970. */

@@ -25,7 +25,7 @@ import java.util.stream.Stream;
  */
 public final class RecoveredImage {
   /** The margin of the Raft term, leader and partition epochs, queue generations, and schema versions and ids. */
-  static final int EPOCH_MARGIN = 1_000_000;
+  static final int EPOCH_MARGIN = QuorumRecovery.EPOCH_MARGIN;
   private static final long COUNTER_MARGIN = 1_000_000_000;
   private static final long VALUES_PER_RECOVERY_EPOCH = 1_000_000;
   /** Limits the int counters that are derived from a recovery epoch to half of the range of an int. */

@@ -82,8 +82,12 @@ record ReplicaSamples(GoldenFile golden) {
         new FetchRequest.Session(13, 1)));
     request.accept(" copy end", new FetchRequest(CLUSTER, 101, 11, 12, 500, 2, 4_096,
         List.of(new FetchRequest.Partition(TOPIC_ID, 3, new UUID(5, 6), 8, 44, 7, 43, 42, 10, 1_024, 30L, null,
-            false, 90L)),
+            false, 90L, null)),
         new FetchRequest.Session(13, 1), 512));
+    request.accept(" matching end", new FetchRequest(CLUSTER, 101, 11, 12, 500, 2, 4_096,
+        List.of(new FetchRequest.Partition(TOPIC_ID, 3, new UUID(5, 6), 8, 44, 7, 43, 42, 10, 1_024, 30L, null,
+            false, null, 35L)),
+        new FetchRequest.Session(13, 1)));
     request.accept(" copy bytes", new FetchRequest(CLUSTER, 101, 11, 12, 500, 2, 4_096,
         List.of(new FetchRequest.Partition(TOPIC_ID, 3, new UUID(5, 6), 8, 44, 7, 43, 42, 10, 1_024, 30L)),
         new FetchRequest.Session(13, 1), 512));

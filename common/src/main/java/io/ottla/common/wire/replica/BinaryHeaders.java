@@ -81,7 +81,7 @@ public final class BinaryHeaders {
 
   private static boolean needsJson(FetchRequest request) {
     for (FetchRequest.Partition one : request.partitions()) {
-      if (one.producers() != null || one.copyEnd() != null
+      if (one.producers() != null || one.copyEnd() != null || one.matchingEnd() != null
           || (one.knownRemovalHorizon() == null && hasOptionalFields(request))) {
         return true;
       }

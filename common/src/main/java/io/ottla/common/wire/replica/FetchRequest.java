@@ -104,20 +104,23 @@ public record FetchRequest(String clusterId, int brokerId, long brokerEpoch, lon
    *     immediately
    * @param copyEnd for a replica that is being added or rebuilt, the offset at which its throttled copy ends, or -1 if
    *     no leader has assigned that offset yet; otherwise null.
+   * @param matchingEnd for a follower that has committed records which the leader lacks, the offset up to which the
+   *     logs match; otherwise null. Release 0.4.0 ignores the field.
    */
   public record Partition(UUID topicId, int partition, UUID replicaIncarnation, int currentLeaderEpoch,
       long fetchOffset, int lastFetchedEpoch, long durableOffset, long knownHighWatermark, long logStartOffset,
       int maxBytes, @JsonInclude(JsonInclude.Include.NON_NULL) @Nullable Long knownRemovalHorizon,
       @JsonInclude(JsonInclude.Include.NON_NULL) @Nullable Producers producers,
       @JsonInclude(JsonInclude.Include.NON_DEFAULT) boolean hasReaders,
-      @JsonInclude(JsonInclude.Include.NON_NULL) @Nullable Long copyEnd) {
+      @JsonInclude(JsonInclude.Include.NON_NULL) @Nullable Long copyEnd,
+      @JsonInclude(JsonInclude.Include.NON_NULL) @Nullable Long matchingEnd) {
 
     /** Creates the position of a follower without consumers that is not being added or rebuilt. */
     public Partition(UUID topicId, int partition, UUID replicaIncarnation, int currentLeaderEpoch, long fetchOffset,
         int lastFetchedEpoch, long durableOffset, long knownHighWatermark, long logStartOffset, int maxBytes,
         @Nullable Long knownRemovalHorizon, @Nullable Producers producers) {
       this(topicId, partition, replicaIncarnation, currentLeaderEpoch, fetchOffset, lastFetchedEpoch, durableOffset,
-          knownHighWatermark, logStartOffset, maxBytes, knownRemovalHorizon, producers, false, null);
+          knownHighWatermark, logStartOffset, maxBytes, knownRemovalHorizon, producers, false, null, null);
     }
 
     /** Creates the position of a follower that requests records. */
@@ -144,7 +147,7 @@ public record FetchRequest(String clusterId, int brokerId, long brokerEpoch, lon
     public Partition withReaders() {
       return new Partition(topicId, partition, replicaIncarnation, currentLeaderEpoch, fetchOffset, lastFetchedEpoch,
           durableOffset, knownHighWatermark, logStartOffset, maxBytes, knownRemovalHorizon, producers, true,
-          copyEnd);
+          copyEnd, matchingEnd);
     }
 
     /** Returns whether the response must include the leader's removal horizon. */

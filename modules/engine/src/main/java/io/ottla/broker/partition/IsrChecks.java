@@ -4,6 +4,7 @@ import io.ottla.broker.replica.IsrProposal;
 import io.ottla.broker.replica.IsrProposalResult;
 import io.ottla.broker.replica.LeaderReplica;
 import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Maintains the ISR of a {@link LocalReplica} while it leads: checks the followers' progress, sends the proposed
@@ -18,6 +19,7 @@ public final class IsrChecks {
    * Written under the lock.
    */
   private volatile boolean idle;
+  private volatile @Nullable Integer resignedEpoch;
 
   IsrChecks(LocalReplica replica, PartitionContext context) {
     this.replica = replica;
@@ -34,7 +36,17 @@ public final class IsrChecks {
       propose(leader);
       followerLag = leader.followerLag();
       idle = leader.isIdle();
+      resignedEpoch = leader.mustResign(context.brokers()) ? leader.leaderEpoch() : null;
+      if (resignedEpoch != null) {
+        context.resignations().add(replica);
+      }
     }));
+  }
+
+  /** Returns the leader epoch in which the last check found that this leader must resign, or null. */
+  @Nullable
+  Integer resignedEpoch() {
+    return resignedEpoch;
   }
 
   /** Returns the slowest follower's lag in records, up to 500 ms old, or 0 if this replica is not the leader. */

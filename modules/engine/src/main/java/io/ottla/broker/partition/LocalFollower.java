@@ -27,6 +27,8 @@ public final class LocalFollower {
   private boolean diskFull;
   /** Until when this follower counts as having consumers. Guarded by the lock. */
   private long readersUntilMs = NO_READERS;
+  /** Written under the lock. Unlike the role's state, it survives a leader change. */
+  private volatile boolean diverged;
 
   LocalFollower(LocalReplica replica, PartitionContext context) {
     this.replica = replica;
@@ -62,6 +64,9 @@ public final class LocalFollower {
       try {
         FollowerStep step = follower == null ? FollowerStep.STALE : follower.onFetchResponse(response);
         diskFull = false;
+        if (follower != null && step != FollowerStep.STALE) {
+          diverged = follower.matchingEnd() != null;
+        }
         if (step == FollowerStep.RESET) {
           LOG.warn("event=replica_missed_removals partition={} topic={} leo={} removalHorizon={} "
               + "effect=\"the log is copied again\"", replica.id(), replica.topic(),
@@ -80,6 +85,22 @@ public final class LocalFollower {
         replica.settle();
       }
     });
+  }
+
+  /** See {@link FollowerReplica#matchingEnd}. The caller must hold the lock. */
+  public @Nullable Long matchingEnd() {
+    FollowerReplica follower = replica.follower();
+    return follower == null ? null : follower.matchingEnd();
+  }
+
+  /** Returns whether this replica does not replicate, because the leader lacks its committed records. Takes no lock. */
+  public boolean isDiverged() {
+    return diverged;
+  }
+
+  /** The caller must hold the lock. */
+  void onInSync() {
+    diverged = false;
   }
 
   /** See {@link ReplicaCopy#end}. */

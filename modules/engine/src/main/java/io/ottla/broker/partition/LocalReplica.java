@@ -112,6 +112,9 @@ public final class LocalReplica {
       }
       catchUp = wasInSync() || isInSync(view) ? CatchUp.DONE
           : view.state().hasLeader() ? CatchUp.IN_PROGRESS : CatchUp.NO_LEADER;
+      if (isInSync(view)) {
+        following.onInSync();
+      }
       transition = applyLocked(view, change);
     } catch (LogFailedException e) {
       failed(e);
@@ -438,9 +441,9 @@ public final class LocalReplica {
     return catchUp == CatchUp.DONE;
   }
 
-  /** Returns whether the partition has a leader and this replica has not been in the ISR since the process started. */
+  /** Returns whether this replica copies a leader's log and has not been in the ISR since the process started. */
   public boolean isCatchingUp() {
-    return catchUp == CatchUp.IN_PROGRESS;
+    return catchUp == CatchUp.IN_PROGRESS && !following.isDiverged();
   }
 
   /** Returns the first offset that is not known to be committed. */
@@ -517,6 +520,13 @@ public final class LocalReplica {
     }
     if (leading.adopting() && !leading.role().view().remoteVerified()) {
       throw adopting();
+    }
+    Integer successor = leading.role().successor();
+    if (successor != null) {
+      throw ErrorCode.LEADER_NOT_AVAILABLE.exception("The leader of " + topic + "-" + id.partition() + " lacks "
+          + "committed records, and transfers the leadership to broker " + successor + ". Retry the request. If that "
+          + "broker is permanently lost, restart broker " + context.session().brokerId() + " to continue without the "
+          + "records.");
     }
     if (leading.view().downloading()) {
       throw ErrorCode.LEADER_NOT_AVAILABLE.exception("The leader of " + topic + "-" + id.partition()

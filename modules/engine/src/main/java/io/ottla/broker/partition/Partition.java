@@ -304,7 +304,13 @@ public final class Partition {
           yield code == ErrorCode.OFFSET_TRIMMED ? fetched(leader, requested, code, null)
               : FetchedPartition.failed(requested, code);
         }
-        case FetchDecision.Diverged(EpochEnd end) -> fetched(leader, requested, null, end);
+        case FetchDecision.Diverged(EpochEnd end) -> {
+          Long matchingEnd = requested.matchingEnd();
+          if (matchingEnd != null) {
+            leader.onMissingRecords(position, matchingEnd, context.brokers());
+          }
+          yield fetched(leader, requested, null, end);
+        }
         case FetchDecision.Serve(long from) -> {
           if (leader.maximalIsr().size() < leader.view().state().replicas().size()) {
             replica.isr().propose(leader);

@@ -23,17 +23,18 @@ import io.ottla.broker.replica.port.BrokerStates;
  * @param observer receives partition events for metrics
  * @param startCommits commits the new start of a tiered log
  * @param remote reads tiered records. Unlike the other services, it blocks while it reads the files of its cache
+ * @param resignations the leaders that heartbeats must report
  */
 public record PartitionContext(BrokerClock clock, BrokerSession session, BrokerStates brokers, boolean flushBeforeAck,
     Purgatory purgatory, Consumer<LocalReplica> flusher, BiConsumer<LocalReplica, IsrProposal> isr,
     BiConsumer<LocalReplica, LogFailedException> logFailures, Consumer<Throwable> fatal, LongAdder duplicates,
-    PartitionObserver observer, LogStartCommits startCommits, RemoteRecords remote) {
+    PartitionObserver observer, LogStartCommits startCommits, RemoteRecords remote, Resignations resignations) {
   /** Creates the context of a broker without tiered partitions. */
   public PartitionContext(BrokerClock clock, BrokerSession session, BrokerStates brokers, boolean flushBeforeAck,
       Purgatory purgatory, Consumer<LocalReplica> flusher, BiConsumer<LocalReplica, IsrProposal> isr,
       BiConsumer<LocalReplica, LogFailedException> logFailures, Consumer<Throwable> fatal, LongAdder duplicates,
       PartitionObserver observer) {
     this(clock, session, brokers, flushBeforeAck, purgatory, flusher, isr, logFailures, fatal, duplicates, observer,
-        LogStartCommits.NONE, RemoteRecords.NONE);
+        LogStartCommits.NONE, RemoteRecords.NONE, new Resignations());
   }
 }

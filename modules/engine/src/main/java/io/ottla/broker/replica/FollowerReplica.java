@@ -17,6 +17,9 @@ import org.jspecify.annotations.Nullable;
  * leader epoch and never to its high watermark. If a response reports a divergence, the follower truncates and ignores
  * the response's high watermark.
  *
+ * <p>Only an unclean election or a quorum recovery makes the follower discard records below its high watermark. If the
+ * leader lacks such records for another reason, the follower keeps its log unchanged until the leader epoch ends.
+ *
  * <p>Before the follower resets its log to an offset above 0, it copies the leader's producer state for the earlier
  * offsets. Its log is unchanged until then, so it can be elected at any time if it is in the ISR.
  *
@@ -39,6 +42,7 @@ public non-sealed class FollowerReplica implements ReplicaRole {
   private boolean matchesLeader;
   /** Whether this role has reset the log to an offset above 0. */
   private boolean hasSkipped;
+  private @Nullable Long matchingEnd;
 
   /**
    * A reset that waits for the leader's producer state.
@@ -97,6 +101,14 @@ public non-sealed class FollowerReplica implements ReplicaRole {
     return matchesLeader;
   }
 
+  /**
+   * Returns null unless this follower has committed records that the leader lacks. Otherwise, returns the offset below
+   * which the leader's records are known to be in this log, or to have been deleted.
+   */
+  public @Nullable Long matchingEnd() {
+    return matchingEnd;
+  }
+
   public Position position() {
     long end = log.logEndOffset();
     return new Position(log.incarnation(), leaderEpoch(), end, log.lastEpoch(),
@@ -126,6 +138,9 @@ public non-sealed class FollowerReplica implements ReplicaRole {
   public FollowerStep onFetchResponse(LeaderResponse response) {
     if (!isForThisState(response) || !Objects.equals(response.producers(), cursor())) {
       return FollowerStep.STALE;
+    }
+    if (matchingEnd != null) {
+      return FollowerStep.BACK_OFF;
     }
     if (transfer != null) {
       return continueTransfer(transfer, response);
@@ -302,6 +317,9 @@ public non-sealed class FollowerReplica implements ReplicaRole {
 
   private FollowerStep resetToLogStart(LeaderResponse response) {
     long leaderLogStart = response.logStartOffset();
+    if (mustKeepRecords(leaderLogStart)) {
+      return keepLog(leaderLogStart);
+    }
     if (leaderLogStart < highWatermark.value()) {
       alarms.raise(Kind.TRUNCATED_BELOW_HIGH_WATERMARK, "resetting the log to " + leaderLogStart
           + " below high watermark " + highWatermark.value() + " in epoch " + leaderEpoch());
@@ -315,6 +333,10 @@ public non-sealed class FollowerReplica implements ReplicaRole {
     long before = log.logEndOffset();
     int epochBefore = log.lastEpoch();
     long target = Math.min(truncationPoint(leaderEnd), before);
+    if (mustKeepRecords(target)) {
+      // If this log lacks the leader's epoch, the logs may already differ at any earlier offset.
+      return keepLog(log.endOffsetForEpoch(leaderEnd.epoch()).epoch() == leaderEnd.epoch() ? target : 0);
+    }
     if (target < highWatermark.value()) {
       alarms.raise(Kind.TRUNCATED_BELOW_HIGH_WATERMARK,
           "truncating to " + target + " below high watermark " + highWatermark.value() + " in epoch " + leaderEpoch());
@@ -332,6 +354,20 @@ public non-sealed class FollowerReplica implements ReplicaRole {
       return FollowerStep.BACK_OFF;
     }
     return FollowerStep.TRUNCATED;
+  }
+
+  /** Returns whether removing the records from this offset on would discard committed ones without permission. */
+  boolean mustKeepRecords(long fromOffset) {
+    int epoch = log.lastEpoch();
+    return fromOffset < highWatermark.value() && epoch >= 0 && !view.overrules(epoch);
+  }
+
+  private FollowerStep keepLog(long end) {
+    matchingEnd = end;
+    alarms.raise(Kind.REPLICA_DIVERGED, "leader " + leader() + " lacks committed records in epoch " + leaderEpoch()
+        + ": the logs match up to offset " + end + ", and this replica keeps its log with high watermark "
+        + highWatermark.value());
+    return FollowerStep.BACK_OFF;
   }
 
   /** A follower's high watermark lags, so records above it can also be committed. */

@@ -26,6 +26,9 @@ import org.jspecify.annotations.Nullable;
 /**
  * The leader role, which accepts the partition's writes in one leader epoch. It validates follower fetches, advances
  * the high watermark and proposes ISR changes. The committed ISR comes only from the metadata.
+ *
+ * <p>A leader on a restored disk can lack committed records. If a follower has them, and also all records that this
+ * leader may have committed, the leader stops committing, makes that <i>successor</i> electable, and resigns.
  */
 public non-sealed class LeaderReplica implements ReplicaRole {
   private final ReplicaContext context;
@@ -37,6 +40,8 @@ public non-sealed class LeaderReplica implements ReplicaRole {
   private long lastStallEndMs = Long.MIN_VALUE;
   private PartitionView view;
   private IsrState isr;
+  /** The fetch with which the successor has reported its log, or null. */
+  private @Nullable FollowerFetch successor;
 
   LeaderReplica(ReplicaContext context, PartitionView view, long nowMs) {
     this.context = context;
@@ -200,9 +205,50 @@ public non-sealed class LeaderReplica implements ReplicaRole {
       return new Rejected(ErrorCode.OFFSET_TRIMMED, "offset " + fetch.fetchOffset() + " is below log start "
           + context.log().logStartOffset());
     }
+    if (successor != null && successor.brokerId() == fetch.brokerId()) {
+      successor = null; // its log has been replaced
+    }
     recordProgress(fetch, nowMs);
     leases.onFetch(fetch.brokerId(), fetch.fetchOffset(), context.log().logEndOffset() - fetch.fetchOffset(), nowMs);
     return new Serve(fetch.fetchOffset());
+  }
+
+  /**
+   * Handles the diverging fetch of a follower that has committed records which this log lacks. An earlier leader may
+   * have committed any record before this leader epoch, whatever the high watermark is.
+   *
+   * @param matchingEnd see {@link FollowerReplica#matchingEnd}
+   */
+  public void onMissingRecords(FollowerFetch fetch, long matchingEnd, BrokerStates brokers) {
+    if (matchingEnd < Math.max(context.highWatermark().value(), leaderEpochStart)) {
+      return;
+    }
+    if (successor == null) {
+      context.alarms().raise(Kind.LEADER_LOST_RECORDS, "broker " + fetch.brokerId() + " has committed records from "
+          + "offset " + matchingEnd + " on that this leader lacks, so the leader resigns in epoch " + leaderEpoch());
+    }
+    if (successor == null || !isElectable(successor, brokers) || fetch.fetchOffset() > successor.fetchOffset()) {
+      successor = fetch;
+    }
+  }
+
+  /** Returns the broker that has the committed records which this leader lacks, or null if there is none. */
+  public @Nullable Integer successor() {
+    return successor == null ? null : successor.brokerId();
+  }
+
+  /** Returns whether this leader lacks committed records, and the controller can elect a better replica. */
+  public boolean mustResign(BrokerStates brokers) {
+    return successor != null && isr instanceof IsrState.Committed && (hasActiveElrMember(brokers)
+        || (isr.committed().size() == 2 && isr.committed().contains(successor.brokerId())));
+  }
+
+  private boolean hasActiveElrMember(BrokerStates brokers) {
+    return view.state().elr().stream().anyMatch(brokers::active);
+  }
+
+  private static boolean isElectable(FollowerFetch fetch, BrokerStates brokers) {
+    return brokers.active(fetch.brokerId()) && brokers.brokerEpoch(fetch.brokerId()) == fetch.brokerEpoch();
   }
 
   /** Records that a follower copies the producer state in order to reset its log to the offset. */
@@ -318,7 +364,8 @@ public non-sealed class LeaderReplica implements ReplicaRole {
   /** Returns whether all replicas are in the ISR and have the whole log, so that time alone cannot change the ISR. */
   public boolean isIdle() {
     List<Integer> replicas = view.state().replicas();
-    return isr instanceof IsrState.Committed && !view.recovering() && isr.committed().size() == replicas.size()
+    return isr instanceof IsrState.Committed && !view.recovering() && successor == null
+        && isr.committed().size() == replicas.size()
         && replicas.stream().allMatch(replica -> replica == context.brokerId() || followers.containsKey(replica))
         && followerLag() == 0;
   }
@@ -332,7 +379,9 @@ public non-sealed class LeaderReplica implements ReplicaRole {
   /** Returns the ISR change to propose, if any. The caller must send it and then call {@link #onProposalResult}. */
   public Optional<IsrProposal> propose(BrokerStates brokers, long nowMs) {
     return switch (isr) {
-      case IsrState.Committed committed -> proposeNew(committed, brokers, nowMs);
+      case IsrState.Committed committed -> successor == null
+          ? proposeNew(committed, brokers, nowMs)
+          : proposeSuccessor(committed, successor, brokers);
       case IsrState.Pending pending -> pending.sending() || pending.accepted()
           ? Optional.empty()
           : resend(pending, pending.proposal());
@@ -352,6 +401,20 @@ public non-sealed class LeaderReplica implements ReplicaRole {
     if (next.equals(now.committed()) && !view.recovering()) {
       return Optional.empty();
     }
+    return send(now, next, brokers);
+  }
+
+  /**
+   * Makes the successor the only other ISR member. An active ELR member takes precedence, because the successor may
+   * have left the ISR before the last commit.
+   */
+  private Optional<IsrProposal> proposeSuccessor(IsrState.Committed now, FollowerFetch next, BrokerStates brokers) {
+    return mustResign(brokers) || !isElectable(next, brokers)
+        ? Optional.empty()
+        : send(now, List.of(context.brokerId(), next.brokerId()), brokers);
+  }
+
+  private Optional<IsrProposal> send(IsrState.Committed now, List<Integer> next, BrokerStates brokers) {
     IsrProposal proposal = proposal(next, brokers);
     isr = new IsrState.Pending(now.committed(), next, proposal, true, false, false);
     return Optional.of(proposal);
@@ -527,7 +590,7 @@ public non-sealed class LeaderReplica implements ReplicaRole {
   }
 
   private void advanceHighWatermark() {
-    if (belowMinIsr() && !ignoresMinIsr()) {
+    if (successor != null || (belowMinIsr() && !ignoresMinIsr())) {
       return;
     }
     long candidate = ownOffset();

@@ -4,6 +4,7 @@ import io.ottla.common.id.TopicIdPartition;
 import io.ottla.common.metadata.LeaderRecoveryState;
 import io.ottla.common.metadata.MetadataImage;
 import io.ottla.common.metadata.PartitionState;
+import io.ottla.common.metadata.QuorumRecovery;
 import io.ottla.common.metadata.TopicImage;
 import io.ottla.common.metadata.UncleanElections;
 import io.ottla.common.metadata.remote.RemoteLog;
@@ -85,6 +86,11 @@ public record PartitionView(PartitionState state, int minIsr, @Nullable RemoteLo
   /** Returns whether an unclean election may have lost committed records of this leader epoch. */
   boolean mayHaveLost(int epoch) {
     return recovering() || epoch < uncleanEpoch;
+  }
+
+  /** Returns whether an unclean election or a quorum recovery has overruled the commits of this leader epoch. */
+  boolean overrules(int epoch) {
+    return mayHaveLost(epoch) || QuorumRecovery.separates(epoch, leaderEpoch());
   }
 
   int leader() {

@@ -222,7 +222,7 @@ final class FetchRounds {
         at.fetchOffset(), at.lastFetchedEpoch(), at.durableOffset(), at.highWatermark(), at.logStartOffset(),
         services.settings().maxPartitionBytes(), at.leaderHorizon(),
         page == null ? null : new FetchRequest.Producers(page.startOffset(), page.sinceOffset(), page.afterId()),
-        followed.replica.following().hasReaders(), copyEnd));
+        followed.replica.following().hasReaders(), copyEnd, followed.replica.following().matchingEnd()));
     if (!followed.isKnownToBeDurable()) {
       maxWaitMs = Math.min(maxWaitMs, followed.backoff.next(UNFLUSHED_RETRY_MS));
     }

@@ -20,7 +20,8 @@ final class ObsoleteLogs {
 
   /**
    * Returns whether a replica that a reassignment removes while this broker runs may have committed records that no
-   * available replica has. That happens if an unclean election has ignored the log, or may have to choose it.
+   * available replica has. That happens if an unclean election has ignored the log, or may have to choose it, or if the
+   * replica has diverged.
    *
    * @param state the partition without this replica
    */
@@ -30,7 +31,8 @@ final class ObsoleteLogs {
     }
     TopicImage topic = image.topic(replica.id().topicId()).orElseThrow();
     int epoch = replica.log().latestEpoch();
-    return !state.hasLeader() || state.leaderRecoveryState() != LeaderRecoveryState.RECOVERED
+    return replica.following().isDiverged() || !state.hasLeader()
+        || state.leaderRecoveryState() != LeaderRecoveryState.RECOVERED
         || (epoch < UncleanElections.lastEpoch(image, topic, replica.id().partition())
             && !wasInSyncLast(replica, state));
   }

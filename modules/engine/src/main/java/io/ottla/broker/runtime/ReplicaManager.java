@@ -42,6 +42,7 @@ import io.ottla.broker.partition.ReadPosition;
 import io.ottla.broker.partition.RemoteRecords;
 import io.ottla.broker.partition.ReplicaChoice;
 import io.ottla.broker.partition.ReplicaSnapshot;
+import io.ottla.broker.partition.Resignations;
 import io.ottla.broker.partition.RetentionHolds;
 import io.ottla.broker.partition.TransactionCheck;
 import io.ottla.broker.partition.VerifiedAppends;
@@ -64,6 +65,7 @@ import io.ottla.common.process.EventLoop;
 import io.ottla.common.process.NodeThreads;
 import io.ottla.common.random.RandomSource;
 import io.ottla.common.record.WriteGuard;
+import io.ottla.common.wire.broker.LostReplica;
 import io.ottla.common.wire.broker.ReportLogsRequest;
 import io.ottla.common.wire.replica.FetchRequest;
 import io.ottla.common.wire.replica.ReplicaStatusResponse;
@@ -107,6 +109,7 @@ public final class ReplicaManager implements PartitionService, BrokerStates, Aut
   private final CheckpointWriter checkpoints;
   private final LogMaintenance maintenance;
   private final LongAdder duplicates = new LongAdder();
+  private final Resignations resignations = new Resignations();
   private final MetadataApplier metadata;
   private final GuardedPartition.Services guardServices;
   private final VerifiedAppends verified;
@@ -150,7 +153,7 @@ public final class ReplicaManager implements PartitionService, BrokerStates, Aut
     PartitionContext context = new PartitionContext(parts.clock(), session, this, sync, purgatory, workers.flusher(),
         workers.isr(), failures::logFailed, parts.fatal(), duplicates, parts.observer(),
         new LogStartCommitter(parts.controllers(), session, task -> NodeThreads.startVirtual("ottla-log-start", task)),
-        parts.remote());
+        parts.remote(), resignations);
     TopicProblems problems = new TopicProblems();
     DirectoryTasks tasks = new DirectoryTasks(workers.disk());
     RecoveredLogs recovered = new RecoveredLogs(session, dirs, offline, failures);
@@ -221,8 +224,9 @@ public final class ReplicaManager implements PartitionService, BrokerStates, Aut
 
   /** Returns the state of the logs for the next heartbeat. */
   public StorageReport storageReport() {
-    return new StorageReport(failures.offlineDirectories(), offline.toReport(), misplaced.toReport(),
-        fullDirectories());
+    List<LostReplica> lost = new ArrayList<>(offline.toReport());
+    lost.addAll(resignations.toReport(OfflineReplicas.MAX_REPORTED - lost.size()));
+    return new StorageReport(failures.offlineDirectories(), lost, misplaced.toReport(), fullDirectories());
   }
 
   List<LogDir> onlineDirs() {

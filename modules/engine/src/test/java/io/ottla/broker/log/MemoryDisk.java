@@ -12,6 +12,7 @@ import io.ottla.common.id.TopicIdPartition;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.Collection;
+import java.util.IdentityHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -22,6 +23,7 @@ import java.util.TreeSet;
 import java.util.UUID;
 import java.util.function.Consumer;
 import java.util.function.ObjIntConsumer;
+import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -223,6 +225,18 @@ public final class MemoryDisk implements LogDirectory {
     journals.values().forEach(journal -> journal.losePower(random));
   }
 
+  /** Returns a snapshot of the volume: a healthy disk with the content that a power cut would leave on this one. */
+  public synchronized MemoryDisk snapshot(Random random) {
+    MemoryDisk copy = new MemoryDisk(id);
+    partitions.forEach((partition, directory) -> copy.partitions.put(partition, copy.new Directory(directory)));
+    journals.forEach((name, journal) -> copy.journals.put(name, journal.copyTo(copy)));
+    copy.checkpoints.putAll(checkpoints);
+    copy.kept.addAll(kept);
+    copy.journalRequired = journalRequired;
+    copy.losePower(random);
+    return copy;
+  }
+
   synchronized void step() {
     stepsDone++;
     if (stepsToPowerCut == 0) {
@@ -422,6 +436,17 @@ public final class MemoryDisk implements LogDirectory {
       if (!forgetsNewFiles) {
         forcedFiles.putAll(files);
       }
+    }
+
+    /** Copies a directory of another disk. */
+    private Directory(Directory original) {
+      metadata = original.metadata;
+      small.putAll(original.small);
+      IdentityHashMap<MemoryFile, MemoryFile> copies = new IdentityHashMap<>();
+      UnaryOperator<MemoryFile> copy = file -> copies.computeIfAbsent(file, _ -> file.copyTo(MemoryDisk.this, this));
+      original.files.forEach((name, file) -> files.put(name, copy.apply(file)));
+      original.forcedFiles.forEach((name, file) -> forcedFiles.put(name, copy.apply(file)));
+      original.renames.forEach(one -> renames.add(new Rename(one.from(), one.to(), copy.apply(one.file()))));
     }
 
     @Override

@@ -37,6 +37,16 @@ final class MemoryFile {
     this.name = name;
   }
 
+  MemoryFile copyTo(MemoryDisk otherDisk, MemoryDisk.Directory otherDirectory) {
+    MemoryFile copy = new MemoryFile(otherDisk, otherDirectory, name);
+    copy.setContent(Arrays.copyOf(current, size));
+    copy.forced = forced.clone();
+    copy.lowest = lowest;
+    copy.lost.or(lost);
+    copy.overwritten.or(overwritten);
+    return copy;
+  }
+
   /** Returns the bytes that a running process sees. Changing the array changes the file. */
   byte[] content() {
     if (current.length != size) {

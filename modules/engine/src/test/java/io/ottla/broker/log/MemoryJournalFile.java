@@ -25,6 +25,14 @@ final class MemoryJournalFile {
     this.disk = disk;
   }
 
+  MemoryJournalFile copyTo(MemoryDisk otherDisk) {
+    MemoryJournalFile copy = new MemoryJournalFile(otherDisk);
+    copy.current = current.clone();
+    copy.forced = forced.clone();
+    copy.dirty.or(dirty);
+    return copy;
+  }
+
   /** Forced pages stay; of the others any do. */
   void losePower(Random random) {
     BitSet written = new BitSet();

@@ -128,13 +128,40 @@ class FollowerReplicaTest {
   }
 
   /** P15. */
-  @Test
-  void anAlarmIsRaisedWhenCommittedRecordsHaveToGo() {
-    FollowerReplica follower = fixture.follow(1);
-    follower.onFetchResponse(answer(follower, 4, null, records(0, 4, 1)));
+  @ParameterizedTest
+  @CsvSource({"4,4", "1000001,-1"})
+  void anUncleanElectionOrAQuorumRecoveryDiscardsCommittedRecordsWithAnAlarm(int leaderEpoch, int uncleanEpoch) {
+    FollowerReplica follower = followWithCommittedRecords(leaderEpoch, uncleanEpoch);
     follower.onFetchResponse(answer(follower, 0, new EpochEnd(1, 1), nothing()));
     assertThat(fixture.alarms).containsExactly("TRUNCATED_BELOW_HIGH_WATERMARK");
     assertThat(fixture.replica.highWatermark()).isEqualTo(1);
+    assertThat(fixture.log.salvagedFrom).isEqualTo(1);
+  }
+
+  /** P48. The cases are a shorter log, an epoch that the follower lacks, and a log that starts after the divergence. */
+  @ParameterizedTest
+  @CsvSource({"1,1,0,1", "3,2,0,2", "2,3,0,0", "3,3,3,3"})
+  void otherwiseAFollowerKeepsItsCommittedRecords(int epoch, long epochEnd, long leaderStart, long matchingEnd) {
+    FollowerReplica follower = followWithCommittedRecords(4, 3);
+    assertThat(follower.onFetchResponse(
+        new LeaderResponse(4, 4, 3, epochEnd, leaderStart, new EpochEnd(epoch, epochEnd), false, nothing())))
+        .isEqualTo(FollowerStep.BACK_OFF);
+    assertThat(follower.matchingEnd()).isEqualTo(matchingEnd);
+
+    assertThat(follower.onFetchResponse(new LeaderResponse(4, 4, 3, 9, 9, new EpochEnd(3, 9), false, nothing())))
+        .as("the leader's retention does not discard them either").isEqualTo(FollowerStep.BACK_OFF);
+    assertThat(fixture.log.logEndOffset()).isEqualTo(4);
+    assertThat(fixture.alarms).containsExactly("REPLICA_DIVERGED");
+  }
+
+  /** Commits two records of epoch 1 and two of epoch 3, and then follows another leader. */
+  private FollowerReplica followWithCommittedRecords(int leaderEpoch, int uncleanEpoch) {
+    FollowerReplica follower = fixture.follow(3);
+    follower.onFetchResponse(answer(follower, 2, null, records(0, 2, 1)));
+    follower.onFetchResponse(answer(follower, 4, null, records(2, 2, 3)));
+    fixture.replica.apply(new PartitionView(ReplicaFixture.view(3, leaderEpoch, 4, 2, 3).state(), 2, null, true, false,
+        false, false, uncleanEpoch, PartitionView.Writer.CLIENTS), 0);
+    return Objects.requireNonNull(fixture.replica.follower());
   }
 
   /** An answer that was delayed or repeated must not truncate what has been fetched since. */
@@ -246,7 +273,7 @@ class FollowerReplicaTest {
   }
 
   @ParameterizedTest
-  @CsvSource({"3,0,-1", "4,0,3", "3,2,3"})
+  @CsvSource({"3,0,-1", "4,2,3", "3,2,3"})
   void salvagesOnlyRecordsThatMayBeCommitted(long highWatermark, int uncleanEpoch, long salvagedFrom) {
     FollowerReplica follower = fixture.follow(1);
     follower.onFetchResponse(answer(follower, highWatermark, null, records(0, 4, 1)));

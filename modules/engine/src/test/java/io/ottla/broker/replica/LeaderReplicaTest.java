@@ -463,4 +463,21 @@ class LeaderReplicaTest {
     assertThat(leader.propose(partition.brokers, 0).orElseThrow().newIsr()).extracting(IsrProposal.Member::brokerId)
         .containsExactly(1, 3);
   }
+
+  /** P49: the previous leader may have acknowledged records above this leader's high watermark. */
+  @Test
+  void aLeaderResignsOnlyForAFollowerThatHasAllRecordsOfEarlierEpochs() {
+    fixture.write(fixture.lead(1, 1, 1, 2), 3);
+    LeaderReplica leader = fixture.lead(4, 2, 1, 3);
+    leader.onMissingRecords(fixture.fetch(2, 4, 10, 2, 10), 2, fixture.brokers);
+    assertThat(leader.successor()).isNull();
+
+    leader.onMissingRecords(fixture.fetch(2, 4, 10, 2, 10), 3, fixture.brokers);
+    leader.onFetch(fixture.fetch(3, 4, 3, 1, 3), fixture.brokers, 0);
+    assertThat(fixture.replica.highWatermark()).as("nothing is committed meanwhile").isZero();
+    assertThat(leader.mustResign(fixture.brokers)).isFalse();
+    assertThat(leader.propose(fixture.brokers, 0).orElseThrow().newIsr()).extracting(IsrProposal.Member::brokerId)
+        .containsExactly(1, 2);
+    assertThat(fixture.alarms).containsExactly("LEADER_LOST_RECORDS");
+  }
 }

@@ -46,6 +46,7 @@ final class TieredSim implements BrokerStates {
   private final Random random;
   private final PartitionReplica.Roles roles;
   private final boolean unclean;
+  private int uncleanEpoch = Integer.MIN_VALUE;
   private final List<Node> nodes = new ArrayList<>();
   private final List<Node> isr = new ArrayList<>();
   /** The number of the write at each position that any leader has written. */
@@ -157,6 +158,7 @@ final class TieredSim implements BrokerStates {
   private void electUncleanly(Node next) {
     isr.clear();
     isr.add(next);
+    uncleanEpoch = leaderEpoch + 1;
     elect(next);
     if (remote.isEmpty() || next.log.logEndOffset() == 0) {
       retriesFrom = remote.endOffset(); // the view does not distinguish an empty log from that of a restore
@@ -168,7 +170,8 @@ final class TieredSim implements BrokerStates {
   private PartitionView view() {
     return new PartitionView(new PartitionState(List.of(1, 2, 3), isr.stream().map(node -> node.id).toList(), List.of(),
         -1, List.of(), List.of(), leader.id, LeaderRecoveryState.RECOVERED, leaderEpoch, partitionEpoch,
-        nodes.stream().map(node -> new UUID(0, node.id)).toList()), 1, remote, true);
+        nodes.stream().map(node -> new UUID(0, node.id)).toList()), 1, remote, true, false, false, false,
+        uncleanEpoch, PartitionView.Writer.CLIENTS);
   }
 
   private void check() {

@@ -19,6 +19,7 @@ import io.ottla.common.metadata.ConfigResource;
 import io.ottla.common.metadata.LeaderRecoveryState;
 import io.ottla.common.metadata.MetadataRecord.PartitionChange;
 import io.ottla.common.metadata.MetadataRecord.RemoteRecord;
+import io.ottla.common.metadata.UncleanElections;
 import io.ottla.common.metadata.remote.RemoteLog;
 import io.ottla.common.metadata.remote.RemoteTopic;
 import io.ottla.common.metadata.settings.RemoteConfigs;
@@ -75,6 +76,8 @@ abstract class TieredBrokers extends SteppedBrokers {
   void electUncleanly(int broker) {
     log.add(new PartitionChange(id.topicId(), 0, null, List.of(broker), null, null, null, null, broker,
         LeaderRecoveryState.RECOVERING, null));
+    UncleanElections.recordOfPartition(log.image(), log.image().topic(id.topicId()).orElseThrow(), 0)
+        .ifPresent(log::add);
     publish();
   }
 

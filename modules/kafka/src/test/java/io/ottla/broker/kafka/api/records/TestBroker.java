@@ -40,6 +40,7 @@ import io.ottla.broker.partition.PartitionObserver;
 import io.ottla.broker.partition.PendingFetchUpdates;
 import io.ottla.broker.partition.Purgatory;
 import io.ottla.broker.partition.RemoteRecords;
+import io.ottla.broker.partition.Resignations;
 import io.ottla.broker.queue.QueueAdmins;
 import io.ottla.broker.records.RecordFacade;
 import io.ottla.broker.records.RecordGatewayFactory;
@@ -179,7 +180,7 @@ final class TestBroker implements BrokerView, BrokerStates, AutoCloseable {
           public void redirected() {
             redirects.incrementAndGet();
           }
-        }, LogStartCommits.NONE, remote);
+        }, LogStartCommits.NONE, remote, new Resignations());
     metadata.add(new MetadataRecord.ProducerIds(1, brokerEpoch(1), ALLOCATED_IDS));
     acls(acl(Permission.ALLOW, AclOperation.ALL, PatternType.LITERAL, Acl.ANY));
     DirectGateway direct = direct();
