@@ -31,6 +31,7 @@ final class ClusterChecker {
   private final Map<TopicIdPartition, PartitionHistory> histories = new TreeMap<>();
   private final Map<Integer, Map<TopicIdPartition, Mark>> marks = new HashMap<>();
   private final Set<UUID> registeredDisks = new HashSet<>();
+  private final ForkChecker forks;
   private long elections;
 
   /** What a replica was when it was last looked at. */
@@ -40,6 +41,11 @@ final class ClusterChecker {
 
   ClusterChecker(SimCluster cluster) {
     this.cluster = cluster;
+    this.forks = new ForkChecker(cluster);
+  }
+
+  ForkChecker forks() {
+    return forks;
   }
 
   PartitionHistory history(TopicIdPartition id) {
@@ -148,7 +154,7 @@ final class ClusterChecker {
   void lastWords(SimBroker broker, SteppedBroker turns) {
     for (Hosted hosted : turns.hosted()) {
       PartitionHistory history = history(hosted.id());
-      if (hosted.replica().leader() != null && hosted.replica().highWatermark() > history.end()) {
+      if (!history.mayFork() && hosted.replica().leader() != null && hosted.replica().highWatermark() > history.end()) {
         history.advance(hosted.log(), hosted.replica().highWatermark(), "broker " + broker.id() + ", dying");
       }
     }
@@ -161,7 +167,12 @@ final class ClusterChecker {
     }
     Map<TopicIdPartition, Mark> before = marks.computeIfAbsent(broker.id(), id -> new HashMap<>());
     for (Hosted hosted : turns.hosted()) {
-      look(broker, hosted, before);
+      if (history(hosted.id()).mayFork()) {
+        before.remove(hosted.id());
+        forks.check(broker, hosted);
+      } else {
+        look(broker, hosted, before);
+      }
     }
   }
 
@@ -246,7 +257,7 @@ final class ClusterChecker {
   /** I25: a replica that may be elected has everything committed, on disk. */
   private void checkCandidates(TopicIdPartition id) {
     PartitionState state = cluster.truth().partition(id).orElse(null);
-    if (state == null) {
+    if (state == null || history(id).mayFork()) {
       return;
     }
     for (int member : state.replicas()) {

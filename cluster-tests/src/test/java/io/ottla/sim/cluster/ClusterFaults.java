@@ -358,6 +358,9 @@ final class ClusterFaults {
 
   private boolean othersHave(TopicIdPartition id, PartitionState state, int lost) {
     long end = cluster.checker().history(id).end();
+    if (cluster.checker().history(id).mayFork()) {
+      return false;
+    }
     return cluster.brokers().stream().filter(one -> one.id() != lost && (state.isr().contains(one.id()) || state.elr()
         .contains(one.id()))).anyMatch(one -> has(one, id, end));
   }

@@ -1,6 +1,5 @@
 package io.ottla.sim.cluster;
 
-import io.ottla.broker.runtime.SteppedBroker;
 import io.ottla.broker.runtime.SteppedBroker.Hosted;
 import io.ottla.common.id.TopicIdPartition;
 import io.ottla.common.metadata.PartitionState;
@@ -52,8 +51,14 @@ final class Healing {
   private boolean somethingIsOnline() {
     AtomicBoolean found = new AtomicBoolean();
     cluster.truth().newest().forEachPartition((topic, number, state) -> found.compareAndSet(false,
-        !ClusterChecker.isLost(state)));
+        mustServe(new TopicIdPartition(topic.id(), number))));
     return found.get();
+  }
+
+  /** A forked partition can lack the in-sync replicas that writes need. */
+  private boolean mustServe(TopicIdPartition id) {
+    return cluster.truth().partition(id).filter(state -> !ClusterChecker.isLost(state)).isPresent()
+        && !cluster.checker().history(id).mayFork();
   }
 
   private void stepBefore(long deadlineUs, String invariant, String otherwise) {
@@ -69,9 +74,8 @@ final class Healing {
 
   /** A producer that still repeats a batch though a leader could answer it, or null. */
   private @Nullable String unanswered() {
-    return cluster.clients().unanswered().filter(one -> cluster.truth().partition(one.partition()).map(
-        state -> !ClusterChecker.isLost(state)).orElse(false)).map(IdempotentProducer.Unanswered::toString).findFirst()
-        .orElse(null);
+    return cluster.clients().unanswered().filter(one -> mustServe(one.partition()))
+        .map(IdempotentProducer.Unanswered::toString).findFirst().orElse(null);
   }
 
   /** What is not as it must be, null when all is. */
@@ -89,6 +93,10 @@ final class Healing {
   private @Nullable String missing(TopicIdPartition id, PartitionState state) {
     if (ClusterChecker.isLost(state)) {
       return null;
+    }
+    if (cluster.checker().history(id).mayFork()) {
+      return cluster.checker().forks().hasSettled(id, state) ? null
+          : id + " is " + state + ", where " + cluster.checker().describe(id);
     }
     if (!state.hasLeader() || state.isr().size() < state.replicas().size() || state.reassigning()) {
       return id + " is " + state + ", where " + cluster.checker().describe(id);
@@ -109,14 +117,13 @@ final class Healing {
   }
 
   private @Nullable Hosted hosted(TopicIdPartition id, int brokerId) {
-    SteppedBroker turns = cluster.broker(brokerId).turns();
-    return turns == null ? null : turns.hosted().stream().filter(one -> one.id().equals(id)).findFirst().orElse(null);
+    return cluster.broker(brokerId).hosted(id);
   }
 
   private void checkEverything(PartitionHistory history) {
     PartitionState state = cluster.truth().partition(history.id()).orElse(null);
-    if (state == null || ClusterChecker.isLost(state)) {
-      return; // its topic was deleted, or there is nothing to be read
+    if (state == null || !mustServe(history.id())) {
+      return; // its topic was deleted, or it has no single history to read
     }
     long start = 0;
     for (int replica : state.replicas()) {

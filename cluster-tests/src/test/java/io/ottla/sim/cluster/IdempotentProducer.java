@@ -145,7 +145,7 @@ final class IdempotentProducer {
    */
   private void forgotten(Batch batch) {
     PartitionHistory history = cluster.checker().history(batch.partition);
-    if (cluster.plan().retentionBytes() < 0) {
+    if (cluster.plan().retentionBytes() < 0 && !history.mayFork()) {
       throw history.violation("I36", batch.values + " are said to be written long ago, with " + inFlight.size()
           + " batches in flight");
     }
@@ -176,8 +176,9 @@ final class IdempotentProducer {
     Map.Entry<Integer, Long> later = offsets.higherEntry(batch.sequence);
     // Of a batch that retention has removed, some replicas know and others do not: those may write it again, behind its
     // successors.
-    if ((earlier != null && earlier.getValue() >= base && base >= history.logStart()) || (later != null
-        && later.getValue() <= base && later.getValue() >= history.logStart())) {
+    boolean reordered = (earlier != null && earlier.getValue() >= base && base >= history.logStart()) || (later != null
+        && later.getValue() <= base && later.getValue() >= history.logStart());
+    if (reordered && !history.mayFork()) {
       throw history.violation("I36", batch.values + " are at " + base + ", neighbours at " + earlier + " and "
           + later);
     }

@@ -27,6 +27,7 @@ final class PartitionHistory {
   private final Map<Integer, Integer> writers = new HashMap<>();
   private long logStart;
   private long acknowledgedEnd;
+  private boolean mayFork;
 
   /** A record below T. */
   record Committed(String value, int epoch) {}
@@ -64,6 +65,15 @@ final class PartitionHistory {
 
   TopicIdPartition id() {
     return id;
+  }
+
+  /** Ends the checks that assume a single history. See {@link BrokerRestores}. */
+  void allowFork() {
+    mayFork = true;
+  }
+
+  boolean mayFork() {
+    return mayFork;
   }
 
   /** T. */
@@ -154,6 +164,9 @@ final class PartitionHistory {
 
   /** Some leader let go of everything before this offset (P40). */
   void mayStartAt(long offset) {
+    if (mayFork) {
+      return;
+    }
     if (offset > end()) {
       throw violation("P40", "a leader lets go of everything before " + offset + ", T is " + end());
     }
@@ -177,6 +190,9 @@ final class PartitionHistory {
 
   /** The client was told where its record is (I34, I38). */
   void acknowledged(String value, long offset) {
+    if (mayFork) {
+      return;
+    }
     Sent one = known(value);
     one.fate = Fate.ACKNOWLEDGED;
     if (offset >= end() || !at(offset).value().equals(value)) {
@@ -213,6 +229,9 @@ final class PartitionHistory {
 
   /** A client got these records (I32, I35, I40 to I42). */
   void read(long startOffset, List<Record> records, String from) {
+    if (mayFork) {
+      return;
+    }
     long expected = startOffset;
     for (Record one : records) {
       if (one.offset() != expected) {
@@ -233,6 +252,9 @@ final class PartitionHistory {
    * (I43).
    */
   void latest(int epoch, long highWatermark, boolean isCurrent, long known) {
+    if (mayFork) {
+      return;
+    }
     long before = latestByEpoch.headMap(epoch).values().stream().mapToLong(Long::longValue).max().orElse(0);
     if (highWatermark < before) {
       throw violation("I44", "epoch " + epoch + " ends at " + highWatermark + ", an earlier one at " + before);

@@ -129,6 +129,13 @@ final class SimBroker extends SimProcess {
     return life == null ? null : life.turns;
   }
 
+  /** Returns its replica of a partition, or null if that replica is not in service. */
+  SteppedBroker.@Nullable Hosted hosted(TopicIdPartition partition) {
+    SteppedBroker replicas = turns();
+    return replicas == null ? null
+        : replicas.hosted().stream().filter(one -> one.id().equals(partition)).findFirst().orElse(null);
+  }
+
   /** What it counts of a follower's fetch. */
   FetchRequest counted(FetchRequest request) {
     FetchRequest newest = life().newestFetches.merge(request.brokerId(), request,
@@ -381,6 +388,13 @@ final class SimBroker extends SimProcess {
     disks++;
     disk = cluster.production().disk(random.split("disk" + disks).nextUuid());
     cluster.note(id, "broker has an empty disk");
+  }
+
+  /** Replaces the disk with an earlier copy of it. The broker must be down. */
+  void restoreDisk(MemoryDisk copy) {
+    disk = copy;
+    cluster.checker().diskFailed(this);
+    cluster.note(id, "broker has an earlier copy of its disk");
   }
 
   /** The directory of one replica is gone, the disk and its id are not; only while down (M13). */

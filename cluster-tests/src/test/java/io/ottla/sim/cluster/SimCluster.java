@@ -48,6 +48,7 @@ final class SimCluster {
   private final @Nullable Scaling scaling;
   private boolean healed;
   private @Nullable Degrading degrading;
+  private @Nullable BrokerRestores brokerRestores;
   private @Nullable InvariantViolation finding;
 
   SimCluster(long seed, Production production, boolean verbose) {
@@ -68,6 +69,9 @@ final class SimCluster {
     this.streams = new Streams(scheduler, all.split("streams"), calls.network(), production);
     this.truth = new MetadataTruth(delta -> {
       note(-1, delta.image().index() + " " + truth().records(delta.image().index()));
+      if (brokerRestores != null) {
+        brokerRestores.committed(delta);
+      }
       checker.committed(delta);
       if (degrading != null) {
         degrading.committed(delta);
@@ -87,6 +91,11 @@ final class SimCluster {
   Degrading degrade() {
     degrading = new Degrading(this, random.split("degrading"));
     return degrading;
+  }
+
+  /** Adds restores of one broker's disk to the faults. Must be called before {@link #run}. */
+  void restoreBrokerDisks() {
+    brokerRestores = new BrokerRestores(this, random.split("broker restores"));
   }
 
   boolean degrades() {
@@ -132,6 +141,9 @@ final class SimCluster {
       administrator.begin();
       scheduler.runUntil(WARM_UP_MS * MS);
       faults.begin();
+      if (brokerRestores != null) {
+        brokerRestores.next();
+      }
       if (degrading != null) {
         degrading.next();
       }
@@ -168,7 +180,8 @@ final class SimCluster {
     return "seed " + seed + " breaks " + broken + "\n  after event " + scheduler.executed() + " at "
         + scheduler.nowUs() / MS + " ms\n  " + plan + "\n" + transcript.newest()
         + "replay: mvn -q -pl cluster-tests -am test -Dtest="
-        + (degrades() ? "Degradation" : scaling == null ? "Cluster" : "Balance")
+        + (brokerRestores != null ? "RestoredBroker"
+            : degrades() ? "Degradation" : scaling == null ? "Cluster" : "Balance")
         + "SimulationTest "
         + "-Dsurefire.failIfNoSpecifiedTests=false -Dottla.sim.seed="
         + seed;
