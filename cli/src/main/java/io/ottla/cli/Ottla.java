@@ -45,6 +45,7 @@ import io.ottla.cli.work.WorkCommand;
 import java.io.PrintWriter;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
+import java.security.Security;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.Callable;
@@ -96,6 +97,9 @@ public final class Ottla extends CommandGroup {
   }
 
   public static void main(String[] arguments) {
+    // By default, a long-running command would reconnect to a moved broker's old address for 30 seconds.
+    Security.setProperty("networkaddress.cache.ttl", "1");
+    Security.setProperty("networkaddress.cache.negative.ttl", "1");
     Map<String, String> environment = System.getenv();
     Console console = Console.system(environment, System.getProperty("ottla.tty", ""));
     String named = System.getProperty("ottla.home");

@@ -359,7 +359,7 @@ public final class PeerClient implements AutoCloseable {
     }
     if (sendState.cancel()) {
       return PeerException.notSent(false, error instanceof TimeoutException
-          ? "no connection to " + baseUrl + " was free in time"
+          ? "no connection to " + baseUrl + " could be opened or reused in time"
           : baseUrl + " cannot be reached: " + error.getMessage(), error);
     }
     String what = error instanceof TimeoutException ? "did not respond in time" : "did not complete the "

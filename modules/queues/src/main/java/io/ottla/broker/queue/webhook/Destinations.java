@@ -3,19 +3,15 @@ package io.ottla.broker.queue.webhook;
 import io.ottla.broker.runtime.Futures;
 import io.ottla.common.config.HostAndPort;
 import io.ottla.common.error.OttlaException;
-import io.ottla.common.process.NodeThreads;
+import io.ottla.common.http.HostLookups;
+import io.ottla.common.http.HostLookups.Resolver;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.NetworkInterface;
 import java.net.SocketException;
-import java.net.UnknownHostException;
 import java.util.Collections;
 import java.util.List;
-import java.util.Map;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.ConcurrentHashMap;
-import java.util.concurrent.Executor;
-import java.util.concurrent.Executors;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
@@ -28,16 +24,8 @@ import java.util.stream.Stream;
 public final class Destinations {
   private final DestinationRules rules;
   private final Supplier<List<HostAndPort>> ownListeners;
-  private final Resolver resolver;
   private final Predicate<InetAddress> hasInterface;
-  /** A lookup blocks a platform thread, so concurrent lookups of one name share it. */
-  private final Map<String, CompletableFuture<List<InetAddress>>> lookups = new ConcurrentHashMap<>();
-  private final Executor threads = Executors.newCachedThreadPool(NodeThreads.daemons("ottla-webhook-dns"));
-
-  @FunctionalInterface
-  public interface Resolver {
-    InetAddress[] resolve(String host) throws UnknownHostException;
-  }
+  private final HostLookups lookups;
 
   /** @param ownListeners returns the known listeners of the cluster's nodes, which are never allowed */
   public Destinations(DestinationRules rules, Supplier<List<HostAndPort>> ownListeners, Resolver resolver) {
@@ -50,7 +38,7 @@ public final class Destinations {
     this.hasInterface = hasInterface;
     this.rules = rules;
     this.ownListeners = ownListeners;
-    this.resolver = resolver;
+    this.lookups = new HostLookups("ottla-webhook-dns", resolver);
   }
 
   /**
@@ -93,21 +81,7 @@ public final class Destinations {
 
   /** Returns no address for an unknown name. A timeout is an error, because the name may be one of a listener. */
   private List<InetAddress> lookUp(String host, long deadlineNanos) {
-    CompletableFuture<List<InetAddress>> created = new CompletableFuture<>();
-    CompletableFuture<List<InetAddress>> running = lookups.putIfAbsent(host, created);
-    if (running == null) {
-      threads.execute(() -> {
-        List<InetAddress> found;
-        try {
-          found = List.of(resolver.resolve(host));
-        } catch (UnknownHostException | RuntimeException e) {
-          found = List.of();
-        }
-        lookups.remove(host);
-        created.complete(found);
-      });
-    }
-    CompletableFuture<List<InetAddress>> lookup = running == null ? created : running;
+    CompletableFuture<List<InetAddress>> lookup = lookups.lookUp(host).exceptionally(_ -> List.of());
     if (!Futures.await(lookup, TimeUnit.NANOSECONDS.toMillis(deadlineNanos - System.nanoTime()))) {
       throw WebhookUrl.notAllowed("the DNS lookup of " + host + " timed out");
     }

@@ -8,6 +8,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.ottla.common.config.HostAndPort;
 import io.ottla.common.error.ErrorCode;
 import io.ottla.common.error.OttlaException;
+import io.ottla.common.http.HostLookups;
 import java.net.InetAddress;
 import java.net.UnknownHostException;
 import java.util.List;
@@ -46,7 +47,7 @@ class DestinationsTest {
     }
   }
 
-  private static Destinations guard(Destinations.Resolver resolver, String... entries) {
+  private static Destinations guard(HostLookups.Resolver resolver, String... entries) {
     return new Destinations(rules(entries), () -> LISTENERS, resolver, THIS_MACHINE::equals);
   }
 
