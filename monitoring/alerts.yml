@@ -271,8 +271,8 @@ groups:
         for: 5m
         labels: {severity: warn}
         annotations:
-          summary: A broker's clock differs from the clocks of most other brokers. The broker uses their time for record timestamps.
-          remedy: Correct the clock of the broker's host, and check that time synchronization works (`timedatectl`, `chronyc tracking`).
+          summary: A broker's system clock differs from the clocks of most other brokers, or has jumped back. Record timestamps do not follow that clock.
+          remedy: Correct the clock of the broker's host, and check that time synchronization works (`timedatectl`, `chronyc tracking`). After a correction backwards, the alert ends within an hour.
       - alert: CompactionBehind
         expr: ottla_log_cleaner_max_compaction_delay_seconds > 600 or ottla_log_cleaner_time_since_last_run_seconds > 3600 or ottla_log_cleaner_uncleanable_partitions > 0
         for: 10m

@@ -209,7 +209,7 @@ public final class BrokerNode implements AutoCloseable {
 
   /** Returns a live view of this broker's registration and of the cluster metadata. */
   public BrokerView view() {
-    return new LiveBrokerView(session, catalog, this::recordTimeMs, maxWaitMs -> {
+    return new LiveBrokerView(session, catalog, this::recordTimeMs, () -> now().scheduleMs(), maxWaitMs -> {
       HeartbeatLoop beat = services.heartbeats();
       return beat == null ? HeartbeatLoop.NO_RESPONSE : beat.fetchCommitIndex(maxWaitMs);
     });
@@ -223,7 +223,7 @@ public final class BrokerNode implements AutoCloseable {
   public Now now() {
     BrokerClock time = services.clock();
     return time == null ? new Now(resources.clock().millis(), resources.wallClock().getAsLong())
-        : new Now(time.millis(), time.forRecords(), time.now().earliestMs());
+        : new Now(time.millis(), time.forRecords(), time.now().earliestMs(), time.forSchedules());
   }
 
   /** Returns an internal topic, as the coordinators of this broker see it. */

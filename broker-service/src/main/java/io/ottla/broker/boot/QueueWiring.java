@@ -48,7 +48,7 @@ import org.springframework.context.annotation.Configuration;
 class QueueWiring {
   @Bean
   WebhookClient webhookClient(Destinations destinations, BrokerView view, MeterRegistry meters) {
-    return new WebhookClient(destinations, view::recordTimeMs, QueueMetrics.attemptCounter(meters));
+    return new WebhookClient(destinations, view::scheduleTimeMs, QueueMetrics.attemptCounter(meters));
   }
 
   @Bean

@@ -5,7 +5,7 @@ package io.ottla.broker.lifecycle;
  *
  * @param waitingReads the number of reads and polls that wait for new records in partitions that this broker leads
  * @param waitingWrites the number of batches that wait for acknowledgement in those partitions
- * @param clockAheadMs how far the wall clock is ahead of the majority of brokers; 0 if no difference is measurable
+ * @param clockAheadMs see {@link BrokerClock#aheadMs}
  */
 public record BrokerActivity(int waitingReads, int waitingWrites, long clockAheadMs) {
   /** The value before the broker has started its replicas. */

@@ -6,15 +6,21 @@ import java.util.function.LongSupplier;
 import io.ottla.common.time.ClockTrust;
 import io.ottla.common.time.MonotonicClock;
 import io.ottla.common.time.TimeInterval;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * Provides the broker's two clocks: the monotonic clock for all protocols, and the time for record timestamps and
  * retention. The latter follows the wall clock as far as {@link ClockTrust} finds it plausible. Thread-safe.
  */
 public class BrokerClock implements MonotonicClock {
+  private static final Logger LOG = LoggerFactory.getLogger(BrokerClock.class);
+
   private final MonotonicClock monotonic;
   private final LongSupplier wall;
   private volatile ClockTrust trust;
+  /** Whether the last comparison has found that records do not get the wall clock's time. Guarded by {@code this}. */
+  private boolean differs;
 
   /**
    * @param wall milliseconds since the Unix epoch
@@ -40,9 +46,14 @@ public class BrokerClock implements MonotonicClock {
     return wall.getAsLong();
   }
 
-  /** Returns the wall clock's lead over the majority of brokers: negative if behind, 0 if not measurable. */
+  /**
+   * Returns the wall clock's lead over the time that records get or, if they get the wall clock's time, over the
+   * majority of brokers. The result is negative if the wall clock is behind, and 0 if no difference is measurable.
+   */
   public long aheadMs() {
-    return trust.aheadMs(wall.getAsLong(), monotonic.millis());
+    long wallMs = wall.getAsLong();
+    long recordMs = latestMs(wallMs);
+    return recordMs == wallMs ? trust.aheadMs(wallMs, monotonic.millis()) : wallMs - recordMs;
   }
 
   /** Returns the time that {@link ClockTrust} has verified. It is persisted as the baseline for the next start. */
@@ -60,7 +71,18 @@ public class BrokerClock implements MonotonicClock {
    * returns the latest possible time, so that the records are not deleted too early.
    */
   public long forRecords() {
-    return trust.isKnown() ? latestMs() : firstMs();
+    return trust.isKnown() ? latestMs(wall.getAsLong()) : firstMs();
+  }
+
+  /**
+   * Returns the time for delivery times, retry delays and leases, which is the time of most brokers' clocks. After a
+   * backward jump, it is earlier than {@link #forRecords}. The lower bound of {@link #now} is not suitable, because
+   * after every restart it lags by the downtime.
+   */
+  public long forSchedules() {
+    long wallMs = wall.getAsLong();
+    long aheadMs = trust.aheadMs(wallMs, monotonic.millis());
+    return Math.abs(aheadMs) <= ClockTrust.NEAR_MS ? wallMs : wallMs - aheadMs;
   }
 
   /**
@@ -68,15 +90,14 @@ public class BrokerClock implements MonotonicClock {
    * it, because records with a wrong timestamp could look expired once the correct time is known.
    */
   private synchronized long firstMs() {
-    long ms = latestMs();
+    long ms = latestMs(wall.getAsLong());
     if (!trust.isKnown()) {
       trust = trust.given(ms, monotonic.millis());
     }
     return ms;
   }
 
-  private long latestMs() {
-    long wallMs = wall.getAsLong();
+  private long latestMs(long wallMs) {
     long latestMs = trust.at(wallMs, monotonic.millis()).latestMs();
     return Math.abs(latestMs - wallMs) <= ClockTrust.NEAR_MS ? wallMs : latestMs;
   }
@@ -86,6 +107,19 @@ public class BrokerClock implements MonotonicClock {
    * {@code sentMs}, the monotonic send time of the heartbeat. Called by one thread only.
    */
   synchronized void onClocksCompared(TimeInterval clocks, long sentMs) {
-    trust = trust.compared(clocks, sentMs, wall.getAsLong(), monotonic.millis());
+    long wallMs = wall.getAsLong();
+    trust = trust.compared(clocks, sentMs, wallMs, monotonic.millis());
+    logChange(wallMs - latestMs(wallMs));
+  }
+
+  private void logChange(long aheadMs) {
+    if (aheadMs != 0 && !differs) {
+      LOG.warn("event=clock_differs aheadMs={} reason=\"the system clock has jumped back or differs from the other "
+          + "brokers' clocks, so record timestamps do not follow it\" remedy=\"correct the system clock; if it is "
+          + "correct, timestamps follow it within an hour\"", aheadMs);
+    } else if (aheadMs == 0 && differs) {
+      LOG.info("event=clock_agrees");
+    }
+    differs = aheadMs != 0;
   }
 }

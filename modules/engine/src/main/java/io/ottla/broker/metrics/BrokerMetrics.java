@@ -61,8 +61,8 @@ public final class BrokerMetrics {
         from -> from.hungLogDirs().size());
     delayed("fetch", BrokerActivity::waitingReads);
     delayed("produce", BrokerActivity::waitingWrites);
-    gauge("ottla.clock.offset.seconds", "How far this broker's clock is ahead of the majority of brokers; 0 if no "
-        + "difference is measurable",
+    gauge("ottla.clock.offset.seconds", "How far the system clock is ahead of most brokers' clocks or, after it has "
+        + "jumped back, of this broker's record timestamps; 0 if no difference is measurable",
         from -> from.activity().clockAheadMs() / 1_000.0);
     gauge("ottla.producers", "Idempotent producers that this broker's replicas hold in memory",
         from -> from.producers().remembered());

@@ -43,6 +43,11 @@ public interface BrokerView {
     return System.currentTimeMillis();
   }
 
+  /** Returns the time from which delays count. After the clocks have jumped back, it precedes {@link #recordTimeMs}. */
+  default long scheduleTimeMs() {
+    return recordTimeMs();
+  }
+
   /** Returns whether a controller has responded to this broker within the last {@code ms} milliseconds. */
   default boolean heardWithin(int ms) {
     return true;

@@ -12,6 +12,7 @@ public final class LiveBrokerView implements BrokerView {
   private final BrokerSession session;
   private final MetadataCatalog catalog;
   private final LongSupplier recordClock;
+  private final LongSupplier scheduleClock;
   private final Progress progress;
 
   /** Queries the controller for the metadata commit index as of some time after the call has started. */
@@ -21,8 +22,9 @@ public final class LiveBrokerView implements BrokerView {
     long fetchCommitIndex(long maxWaitMs) throws InterruptedException;
   }
 
-  public LiveBrokerView(BrokerSession session, MetadataCatalog catalog, LongSupplier recordClock, Progress progress) {
+  public LiveBrokerView(BrokerSession session, MetadataCatalog catalog, LongSupplier recordClock, LongSupplier scheduleClock, Progress progress) {
     this.recordClock = recordClock;
+    this.scheduleClock = scheduleClock;
     this.progress = progress;
     this.session = session;
     this.catalog = catalog;
@@ -61,6 +63,11 @@ public final class LiveBrokerView implements BrokerView {
   @Override
   public long recordTimeMs() {
     return recordClock.getAsLong();
+  }
+
+  @Override
+  public long scheduleTimeMs() {
+    return scheduleClock.getAsLong();
   }
 
   @Override

@@ -17,7 +17,7 @@ import org.junit.jupiter.api.Timeout;
 class MetadataPauseTest {
   private final MetadataCatalog catalog = new MetadataCatalog();
   private final BrokerView view =
-      new LiveBrokerView(new BrokerSession(1, 600_000, () -> 0, () -> 0, catalog), catalog, () -> 0, _ -> -1);
+      new LiveBrokerView(new BrokerSession(1, 600_000, () -> 0, () -> 0, catalog), catalog, () -> 0, () -> 0, _ -> -1);
   private final FutureTask<Boolean> pause = new FutureTask<>(() -> {
     view.pauseUntilChanged(MetadataImage.EMPTY, Duration.ofDays(1));
     return true;

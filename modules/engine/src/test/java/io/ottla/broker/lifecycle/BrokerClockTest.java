@@ -33,6 +33,42 @@ final class BrokerClockTest {
   }
 
   @Test
+  void afterABackwardJumpSchedulesFollowTheClockAndTheOffsetShowsTheLeadOfTimestamps() {
+    BrokerClock clock = start();
+    compare(clock);
+    wallMs = TRUE_MS - DAY;
+    clock.onClocksCompared(TimeInterval.exactly(wallMs), 1_000);
+
+    assertThat(clock.forRecords()).isEqualTo(TRUE_MS);
+    assertThat(clock.forSchedules()).isEqualTo(wallMs);
+    assertThat(clock.aheadMs()).isEqualTo(-DAY);
+  }
+
+  /** A restart after a downtime looks the same. */
+  @Test
+  void afterAForwardJumpOnlyRetentionLags() {
+    BrokerClock clock = start();
+    compare(clock);
+    wallMs = TRUE_MS + DAY;
+    clock.onClocksCompared(TimeInterval.exactly(wallMs), 1_000);
+
+    assertThat(clock.now().earliestMs()).isEqualTo(TRUE_MS);
+    assertThat(clock.forSchedules()).isEqualTo(wallMs);
+    assertThat(clock.aheadMs()).isZero();
+  }
+
+  @Test
+  void schedulesIgnoreAClockThatDiffersFromTheMajority() {
+    BrokerClock clock = start();
+    for (long aheadMs : List.of(DAY, -DAY)) {
+      wallMs = TRUE_MS + aheadMs;
+      compare(clock);
+      assertThat(clock.forSchedules()).isEqualTo(TRUE_MS);
+      assertThat(clock.aheadMs()).isEqualTo(aheadMs);
+    }
+  }
+
+  @Test
   void recordsThatANewBrokerGaveAWrongTimeAreNotOldOnceItKnowsTheRightOne() {
     wallMs = TRUE_MS - 8 * DAY;
     BrokerClock clock = start();

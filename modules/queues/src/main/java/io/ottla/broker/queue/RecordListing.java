@@ -126,7 +126,7 @@ final class RecordListing {
 
   /** Returns the offset of the first delayed record that does not fit into the page, or null. */
   private @Nullable Long addDelayed(int number, List<Record> records) {
-    long nowMs = services.time().get().epochMs();
+    long nowMs = services.time().get().scheduleMs();
     for (Record record : records) {
       long dueMs = DeliverAt.of(record.headers());
       if (dueMs > nowMs) {

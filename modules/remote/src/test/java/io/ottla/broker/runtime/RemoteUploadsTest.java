@@ -97,7 +97,7 @@ class RemoteUploadsTest extends SteppedBrokers {
 
   private Now now() {
     clockReadings.incrementAndGet();
-    return new Now(clockMs.get(), clockMs.get(), clockMs.get());
+    return new Now(clockMs.get(), clockMs.get());
   }
 
   private @Nullable Object administer(Object request) {

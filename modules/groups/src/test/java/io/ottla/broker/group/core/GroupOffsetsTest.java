@@ -108,7 +108,7 @@ class GroupOffsetsTest extends GroupFixture {
   @Test
   void noOffsetExpiresWhileTheClocksDisagree() {
     accepted(commitForGroup(orders(0), 7));
-    coordinator.tick(new Now(nowMs + 70_000, 9_000_000_000L, 1_000_000_000));
+    coordinator.tick(new Now(nowMs + 70_000, 9_000_000_000L, 1_000_000_000, 9_000_000_000L));
     assertThat(committed()).isNotEmpty();
     coordinator.tick(new Now(nowMs + 140_000, 9_000_000_000L));
     assertThat(committed()).isEmpty();

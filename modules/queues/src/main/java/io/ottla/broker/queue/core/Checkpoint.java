@@ -134,7 +134,7 @@ public record Checkpoint(@Nullable List<Long> nextOffsets, List<Unsettled> unset
           return i;
         }
         // The source has accepted the delay, and a shorter one would deliver the record early.
-        long dueAtMs = Math.min(record.dueAtMs(), now.epochMs() + DeliverAt.HORIZON_MS);
+        long dueAtMs = Math.min(record.dueAtMs(), now.scheduleMs() + DeliverAt.HORIZON_MS);
         state.partition(record.partition()).addUnsettled(record.offset(), dueAtMs, record.letter(), now);
       }
     }

@@ -54,7 +54,7 @@ final class Deliveries {
 
   private static void setLeaseTimes(Entry entry, int leaseMs, Now now) {
     entry.leaseMs = leaseMs;
-    entry.untilMs = now.epochMs() + leaseMs;
+    entry.untilMs = now.scheduleMs() + leaseMs;
     entry.expiryMs = now.monotonicMs() + leaseMs;
   }
 
@@ -180,7 +180,7 @@ final class Deliveries {
 
   /** Ends the delays that an earlier version has admitted and that are certainly mistakes. */
   private void endExcessiveDelays(Now now) {
-    long latestMs = now.epochMs() + DeliverAt.HORIZON_MS;
+    long latestMs = now.scheduleMs() + DeliverAt.HORIZON_MS;
     if (!entries.delayed().isEmpty() && entries.delayed().last().untilMs > latestMs) {
       // A record that has been delivered waits for a retry, not for its producer's time.
       for (Entry entry : entries.delayed().descendingSet().stream().takeWhile(one -> one.untilMs > latestMs)
@@ -209,7 +209,7 @@ final class Deliveries {
 
   private void retry(Entry entry, long remainingHolder, long delayMs, Now now) {
     entry.holder = remainingHolder;
-    entry.untilMs = now.epochMs() + delayMs;
+    entry.untilMs = now.scheduleMs() + delayMs;
     partition.link(entry, delayMs > 0 ? Entry.State.DELAYED : Entry.State.AVAILABLE);
     if (delayMs == 0) {
       queue.markDeliverable();

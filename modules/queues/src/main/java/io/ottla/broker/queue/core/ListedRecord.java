@@ -58,7 +58,7 @@ public record ListedRecord(int partition, long offset, State state, int deliveri
   private static @Nullable ListedRecord of(int partition, Entry entry, Now now) {
     return switch (entry.state) {
       case LEASED -> {
-        long endMs = now.epochMs() + entry.expiryMs - now.monotonicMs();
+        long endMs = now.scheduleMs() + entry.expiryMs - now.monotonicMs();
         yield new ListedRecord(partition, entry.offset, State.LEASED, entry.deliveries,
             Math.abs(endMs - entry.untilMs) <= ROUNDING_MS ? entry.untilMs : endMs);
       }
@@ -66,7 +66,7 @@ public record ListedRecord(int partition, long offset, State state, int deliveri
           entry.deliveries, entry.untilMs);
       // The time at which an available record became due is not stored.
       case AVAILABLE -> !entry.isRetry() ? null
-          : new ListedRecord(partition, entry.offset, State.RETRYING, entry.deliveries, now.epochMs());
+          : new ListedRecord(partition, entry.offset, State.RETRYING, entry.deliveries, now.scheduleMs());
       case DYING -> null;
     };
   }

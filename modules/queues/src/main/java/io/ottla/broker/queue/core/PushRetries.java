@@ -48,7 +48,7 @@ public final class PushRetries {
     if (retry.kind() == PushThrottle.Kind.PROBE || retry.kind() == PushThrottle.Kind.LONG_OUTAGE) {
       Entry entry = entry(state, lease);
       if (entry != null && entry.recoveryMs != Entry.SUSPECT) {
-        entry.recoveryMs = now.epochMs() + retryAfterMs;
+        entry.recoveryMs = now.scheduleMs() + retryAfterMs;
         waiting = true;
       }
     }

@@ -77,7 +77,7 @@ public final class PushThrottle {
   /** Returns the wall-clock end of the pause, or null unless a pause or a probe is in progress. */
   public @Nullable Long throttledUntilMs(int inProgress, Now now) {
     boolean probing = inProgress > 0 && outageMs < MAX_OUTAGE_MS;
-    return open && (probing || limit(now) == 0) ? now.epochMs() + pausedUntilMs - now.monotonicMs() : null;
+    return open && (probing || limit(now) == 0) ? now.scheduleMs() + pausedUntilMs - now.monotonicMs() : null;
   }
 
   /**

@@ -179,7 +179,7 @@ public final class QueuePartition {
     entry.letter = letter;
     queue.order().placeLast(entry, number, key);
     entry.untilMs = deliverAtMs;
-    if (DeliverAt.isTooLate(queue, deliverAtMs, timestampMs, now.epochMs())) {
+    if (DeliverAt.isTooLate(queue, deliverAtMs, timestampMs, now.scheduleMs())) {
       deliveries.dieUndelivered(entry, now);
     } else {
       track(entry, now);

@@ -17,7 +17,7 @@ public class QueueRules {
    * short lease starts again, and a long lease gets a margin.
    */
   long restoredLeaseMs(Entry entry, Now now) {
-    return Math.clamp(entry.untilMs - now.epochMs() + CLOCK_TOLERANCE_MS, 0, entry.leaseMs);
+    return Math.clamp(entry.untilMs - now.scheduleMs() + CLOCK_TOLERANCE_MS, 0, entry.leaseMs);
   }
 
   boolean isHolder(Entry entry, long holder) {
@@ -106,6 +106,6 @@ public class QueueRules {
   }
 
   boolean isDue(long deliverAtMs, Now now) {
-    return deliverAtMs <= now.epochMs();
+    return deliverAtMs <= now.scheduleMs();
   }
 }

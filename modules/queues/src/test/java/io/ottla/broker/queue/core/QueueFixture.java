@@ -35,6 +35,8 @@ final class QueueFixture {
   long timeMs = 1_000_000_000;
   /** The lead of the current coordinator's wall clock. */
   long skewMs;
+  /** How far record timestamps are ahead of the clock, as after a backward jump. */
+  long timestampLeadMs;
   int reads;
   /** The reads that have returned records. */
   int fullReads;
@@ -56,7 +58,8 @@ final class QueueFixture {
   }
 
   Now now() {
-    return new Now(timeMs - monotonicOriginMs, timeMs + skewMs);
+    long wallMs = timeMs + skewMs;
+    return new Now(timeMs - monotonicOriginMs, wallMs + timestampLeadMs, wallMs, wallMs);
   }
 
   /** Appends a record, and returns its offset. */

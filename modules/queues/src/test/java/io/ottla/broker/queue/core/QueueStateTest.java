@@ -175,6 +175,22 @@ class QueueStateTest {
   }
 
   @Test
+  void deliveryTimesAndRetryDelaysFollowAClockThatWasSetBack() {
+    queue = new QueueFixture(1, new QueueSettings(LEASE_MS, 3, List.of(500L), null, 2));
+    queue.timestampLeadMs = 7_200_000;
+    queue.produce(0, DeliverAt.header(queue.timeMs + 1_800_000));
+    queue.timeMs += 1_799_999;
+    assertThat(queue.receive(1)).isEmpty();
+    queue.timeMs++;
+    queue.settle(queue.receive(1).getFirst(), RELEASE);
+
+    queue.timeMs += 499;
+    assertThat(queue.receive(1)).isEmpty();
+    queue.timeMs++;
+    assertThat(queue.receive(1)).hasSize(1);
+  }
+
+  @Test
   void aSeekVoidsReceiptsAndStoredRecordsButKeepsTheDeadCount() {
     queue.produceMany(0, 40);
     List<Message> old = queue.receive(40);

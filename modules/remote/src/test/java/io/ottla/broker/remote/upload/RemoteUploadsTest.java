@@ -45,7 +45,7 @@ class RemoteUploadsTest {
     UploadContext context = new UploadContext(bucket, new Manifests(bucket, 0),
         new ObjectUploader(new BoundedUploads(bucket, memory), RateLimit.NONE), CheckpointGate.OPEN,
         RetentionHolds.NONE, new RemoteStatus(clock::millis), 30_000);
-    return new RemoteUploads(context, view, () -> new Now(clock.millis(), 0, 0), new SecureRandomSource(),
+    return new RemoteUploads(context, view, () -> new Now(clock.millis(), 0), new SecureRandomSource(),
         () -> List.of(replicas.partition(1).replica()), new RemoteCommits(view, controllers), controllers);
   }
 

@@ -25,7 +25,7 @@ public record RecordDelays(BrokerView cluster, String topic) {
     if (delayMs != null && deliverAtMs != null) {
       throw ErrorCode.INCOMPLETE_REQUEST.exception("A record can have a delay or a delivery time, but not both.");
     }
-    long nowMs = cluster.recordTimeMs();
+    long nowMs = cluster.scheduleTimeMs();
     long waitMs = delayMs != null ? delayMs : Math.max(0, Objects.requireNonNull(deliverAtMs) - nowMs);
     if (waitMs < 0 || waitMs > QueueSettings.MAX_DELAY_MS) {
       throw ErrorCode.INCOMPLETE_REQUEST
