@@ -319,7 +319,9 @@ public record NodeConfig(
           + "members of its group.")
       int sessionMs,
       @Name("consumer.instance.timeout.ms") @DefaultValue("300000") @Positive(message = COUNT)
-      @Doc("The time in milliseconds without a request after which a consumer is removed.") int instanceMs,
+      @Doc("The time in milliseconds without a request after which a consumer is removed. If the consumer's session "
+          + "timeout is longer, that timeout applies.")
+      int instanceMs,
       @Name("group.initial.rebalance.delay.ms") @DefaultValue("3000")
       @PositiveOrZero(message = "must be a whole number from 0 to 2147483647")
       @Doc("The time in milliseconds for which the first rebalance of an empty classic group waits for more Kafka "

@@ -281,7 +281,7 @@ public final class GroupCoordinator implements StateMachine {
         return;
       }
       long silentMs = member.silentMs(now.monotonicMs());
-      if (silentMs > context.settings().memberTimeoutMs()) {
+      if (silentMs > sessions.removalTimeoutMs(member)) {
         ends.add(() -> ownership.expire(group, id, null, now));
       } else if (silentMs > sessions.timeoutMs(member) && member.state().isActive()) {
         ends.add(() -> sessions.fence(group, id, now));

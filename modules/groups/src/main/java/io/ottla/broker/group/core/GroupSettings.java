@@ -8,7 +8,7 @@ import org.jspecify.annotations.Nullable;
  * The timeouts and size limits of consumer groups.
  *
  * @param sessionTimeoutMs after this time without a request, a member is fenced and its partitions are reassigned
- * @param memberTimeoutMs after this time without a request, a member is removed
+ * @param memberTimeoutMs after this time without a request, a member is removed, unless its session is longer
  * @param offsetsRetentionMs how long the offsets of a group without members are kept
  * @param maxMembers the maximum number of members in one group
  * @param maxBytes the memory limit for the offsets of one group, and separately for its members; {@link GroupMemory}

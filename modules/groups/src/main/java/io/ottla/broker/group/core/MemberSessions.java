@@ -45,16 +45,20 @@ final class MemberSessions {
   /** Returns the time after which a member that stays silent is fenced or removed. */
   long remainingMs(Group group, Member member, Now now) {
     KafkaMember kafka = member.state().kafka();
-    long memberTimeoutMs = context.settings().memberTimeoutMs();
     long limitMs = kafka != null ? kafka.sessionTimeoutMs(context.consumerSessionTimeoutMs(group.id()))
-        : member.state().isActive() ? Math.min(timeoutMs(member), memberTimeoutMs) : memberTimeoutMs;
+        : member.state().isActive() ? timeoutMs(member) : removalTimeoutMs(member);
     return limitMs - member.silentMs(now.monotonicMs());
   }
 
-  /** Returns the longer of the cluster's and the member's session timeout. The member removal timeout still applies. */
+  /** Returns the longer of the cluster's and the member's session timeout. */
   long timeoutMs(Member member) {
     String requested = member.state().settings().properties().get(MemberSettings.SESSION_TIMEOUT_MS);
     return Math.max(context.settings().sessionTimeoutMs(), requested == null ? 0 : Long.parseLong(requested));
+  }
+
+  /** Returns the time after which a silent member is removed. A member lives at least as long as its session. */
+  long removalTimeoutMs(Member member) {
+    return Math.max(context.settings().memberTimeoutMs(), timeoutMs(member));
   }
 
   void fence(Group group, String memberId, Now now) {

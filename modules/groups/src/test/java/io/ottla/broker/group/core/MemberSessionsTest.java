@@ -69,6 +69,19 @@ class MemberSessionsTest extends GroupFixture {
   }
 
   @Test
+  void aMemberLivesAtLeastAsLongAsItsSession() {
+    long sessionMs = 2 * SETTINGS.memberTimeoutMs();
+    accepted(coordinator.members().create(GROUP, "a",
+        new MemberSettings(true, new TreeMap<>(Map.of(MemberSettings.SESSION_TIMEOUT_MS, "" + sessionMs))), now()));
+    subscribe("a", names("orders"));
+    pass(sessionMs);
+    assertThat(isFenced()).isFalse();
+    pass(1);
+    create("b", true);
+    assertThat(accepted(coordinator.describe(GROUP, now())).members()).hasSize(1);
+  }
+
+  @Test
   void aMembersOwnSessionTimeoutHoldsAfterAFailover() {
     accepted(coordinator.members().create(GROUP, "a",
         new MemberSettings(true, new TreeMap<>(Map.of(MemberSettings.SESSION_TIMEOUT_MS, "8000"))), now()));
