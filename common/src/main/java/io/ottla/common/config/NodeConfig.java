@@ -1,5 +1,6 @@
 package io.ottla.common.config;
 
+import io.ottla.common.metadata.settings.ClusterConfigs;
 import io.ottla.common.metadata.settings.TopicConfigs;
 import jakarta.validation.Valid;
 import jakarta.validation.constraints.AssertTrue;
@@ -275,7 +276,8 @@ public record NodeConfig(
           + "capped at the topic's number of replicas.")
       int minIsr,
       @Name("num.partitions") @DefaultValue("1") @Positive(message = COUNT)
-      @Doc("The default number of partitions for new topics.") int partitions,
+      @Max(value = ClusterConfigs.MAX_DEFAULT_PARTITIONS, message = "must be at most {value}")
+      @Doc("The default number of partitions for new topics, at most 9990.") int partitions,
       @Name("auto.create.topics.enable") @DefaultValue("false")
       @Doc("Whether a topic is created with the defaults when a client first uses it. The client needs the CREATE "
           + "permission.")
@@ -303,6 +305,7 @@ public record NodeConfig(
   /** The settings for consumer groups and the offsets topic. */
   public record GroupDefaults(
       @Name("offsets.topic.num.partitions") @DefaultValue("50") @Positive(message = COUNT)
+      @Max(value = ClusterConfigs.MAX_DEFAULT_PARTITIONS, message = "must be at most {value}")
       @Doc("The number of partitions of the internal offsets topic, which stores consumer groups. Applies when the "
           + "topic is created for the first group.")
       int partitions,

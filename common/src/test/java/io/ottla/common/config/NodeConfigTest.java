@@ -105,6 +105,7 @@ class NodeConfigTest {
       "unclean.leader.election.enable|yes|true or false", "message.max.bytes|999999999|must hold",
       "message.max.bytes|163|at least 164",
       "replica.fetch.wait.max.ms|99999|must not exceed", "http.cors.allowed.origins|shop.example|is not scheme",
+      "num.partitions|10000|at most 9990", "offsets.topic.num.partitions|10000|at most 9990",
       "http.max.records|0|between 1"})
   void aWrongValueIsRefusedWithTheRemedy(String name, String value, String message) {
     assertThatThrownBy(() -> read(with(name, value))).isInstanceOf(ConfigException.class).hasMessageContaining(message);

@@ -9,6 +9,7 @@ import io.ottla.common.metadata.settings.LogLevels;
 import io.ottla.common.wire.admin.AlterClusterConfigsRequest;
 import io.ottla.common.wire.admin.AlterTopicConfigsRequest.Change;
 import io.ottla.common.wire.admin.AlterTopicConfigsResponse;
+import io.ottla.common.wire.admin.CreateTopicRequest;
 import io.ottla.common.wire.admin.DeleteTopicRequest;
 import java.util.List;
 import java.util.Map;
@@ -84,6 +85,17 @@ class AlterClusterConfigsTest {
     cluster.alter(topic, 0, 1);
     alter(new Change("min.insync.replicas", "1"));
     assertThat(cluster.partition(topic, 0).elr()).isEmpty();
+  }
+
+  @Test
+  void theDefaultPartitionCountHasTheLimitOfATopic() {
+    assertThat(alter(new Change("num.partitions", "9991")).result()).asString()
+        .contains("INVALID_CONFIG", "from 1 to 9990.");
+    assertThat(alter(new Change("num.partitions", "9990")).error()).isEmpty();
+
+    List.of(1, 2).forEach(cluster::join);
+    CreateTopicRequest request = new CreateTopicRequest("t", null, null, null, Map.of("key.format", "json"), false);
+    assertThat(cluster.control.administer(request).error()).isEmpty();
   }
 
   @Test

@@ -1,5 +1,6 @@
 package io.ottla.common.metadata.settings;
 
+import io.ottla.common.metadata.MetadataRecord;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
@@ -19,6 +20,8 @@ public final class ClusterConfigs {
   public static final String DEFAULT_REPLICATION_FACTOR = "default.replication.factor";
   /** The partition count of a topic that is created without specifying one. */
   public static final String NUM_PARTITIONS = "num.partitions";
+  /** The highest default partition count. The entry that creates a topic also holds its name and a few settings. */
+  public static final int MAX_DEFAULT_PARTITIONS = MetadataRecord.MAX_PER_ENTRY - 10;
   /** Whether a topic is created on first use. It is false if absent. */
   public static final String AUTO_CREATE_TOPICS = "auto.create.topics.enable";
   /** The partition count with which the offsets topic is created. */
@@ -126,10 +129,11 @@ public final class ClusterConfigs {
 
   /** Returns the validation error for the value of a dynamic setting, or empty if the value is valid. */
   public static Optional<String> problem(String name, String value) {
+    int max = name.equals(NUM_PARTITIONS) ? MAX_DEFAULT_PARTITIONS : 99_999;
     return syntax(name).map(key -> key.problem(value).map(problem -> name + ": " + problem))
-        .orElseGet(() -> value.matches("[1-9][0-9]{0,4}")
+        .orElseGet(() -> value.matches("[1-9][0-9]{0,4}") && Integer.parseInt(value) <= max
             ? Optional.empty()
-            : Optional.of("Configuration " + name + " must be a whole number from 1 to 99999."));
+            : Optional.of("Configuration " + name + " must be a whole number from 1 to " + max + "."));
   }
 
   /** The settings of consumer groups have no {@link #key}, because the cluster always stores their values. */
