@@ -53,7 +53,8 @@ x-controller: &controller
   # With the default of 10 s, Docker would kill the node, and the next start would have to run recovery.
   stop_grace_period: 60s
   networks: [internal]
-  deploy: {resources: {limits: {memory: 512m, cpus: "1"}}}
+  # No node has a CPU limit: a throttled node appears to hang, and Docker rejects a limit above its number of CPUs.
+  deploy: {resources: {limits: {memory: 512m}}}
 
 x-controller-settings: &controller-settings
   <<: *cluster
@@ -64,7 +65,7 @@ x-broker: &broker
   <<: *node
   stop_grace_period: 150s
   networks: [internal, client]
-  deploy: {resources: {limits: {memory: 1g, cpus: "2"}}}
+  deploy: {resources: {limits: {memory: 1g}}}
 
 # A Kafka client connects to the addresses that the brokers advertise for the listener that it contacted first, so
 # containers (KAFKA) and the host (KAFKA_HOST) each need their own listener.
