@@ -21,6 +21,7 @@ import java.util.Arrays;
 import java.util.Base64;
 import java.util.HashMap;
 import java.util.Map;
+import java.util.regex.Pattern;
 
 /**
  * Converts records from the REST API's auto format, in which brokers decode typed topics, to the layout of the binary
@@ -32,6 +33,7 @@ public final class AutoFormat {
   private static final JsonFactory PARSERS = JsonLimits.parsers(2).rebuild()
       .disable(StreamReadFeature.STRICT_DUPLICATE_DETECTION).disable(JsonFactory.Feature.FAIL_ON_SYMBOL_HASH_OVERFLOW)
       .disable(JsonFactory.Feature.INTERN_FIELD_NAMES).build();
+  private static final Pattern ESCAPED_LINE_BREAK = Pattern.compile("\\\\u(0085|2028|2029)");
   private static final ObjectReader TREES =
       Json.mapper().reader().without(DeserializationFeature.FAIL_ON_TRAILING_TOKENS);
 
@@ -57,8 +59,19 @@ public final class AutoFormat {
   public static JsonNode event(byte[] line) throws IOException {
     try (JsonParser json = PARSERS.createParser(line)) {
       json.nextToken();
-      return record(json, line);
+      return withUnescapedKey(record(json, line));
     }
+  }
+
+  /** Restores a JSON string key in which the tail has escaped a Unicode line break, so that it keeps its partition. */
+  private static JsonNode withUnescapedKey(ObjectNode record) throws IOException {
+    if (record.hasNonNull("key") && !record.has("key_encoding")) {
+      byte[] json = Base64.getDecoder().decode(record.path("key").asText());
+      if (json[0] == '"' && ESCAPED_LINE_BREAK.matcher(new String(json, StandardCharsets.UTF_8)).find()) {
+        record.put("key", Base64.getEncoder().encodeToString(JsonKey.of(json)));
+      }
+    }
+    return record;
   }
 
   /** Restores the stored key in a converted record of a topic with text keys, and returns the record. */
