@@ -30,7 +30,8 @@ const POLL_MS = 2000;
 const RING_RADIUS = 68;
 
 export const WITHOUT_LEADER =
-  'Topics, settings and partition leaders cannot change until a majority of the controllers elects a leader.';
+  'Topics, settings and partition leaders cannot change until a majority of the controllers elects a leader. ' +
+  'After a few seconds, consumer groups and writes without acks=all also fail.';
 
 /** @type {Record<string, string | undefined>} */
 const ROLES = { PRE_CANDIDATE: 'Pre-candidate', CANDIDATE: 'Candidate', OBSERVER: 'Observer' };
