@@ -40,7 +40,8 @@ import java.lang.annotation.RetentionPolicy;
         description = "If true, the broker accepts the records and returns 204 without results.",
         schema = @Schema(implementation = Boolean.class, defaultValue = "false")),
     @Parameter(name = RawRecordHeaders.KEY, in = ParameterIn.HEADER, schema = @Schema(implementation = String.class),
-        description = "The key of every record, as UTF-8 text."),
+        description = "The key of every record, as UTF-8 text. Use `Record-Key-Base64` for a key that is not ASCII, "
+            + "because many HTTP clients change such a header."),
     @Parameter(name = RawRecordHeaders.KEY_BASE64, in = ParameterIn.HEADER,
         schema = @Schema(implementation = String.class),
         description = "Instead of `Record-Key`: the key of every record, in base64."),
