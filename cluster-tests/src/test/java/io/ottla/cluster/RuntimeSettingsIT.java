@@ -104,7 +104,8 @@ class RuntimeSettingsIT {
         cluster.node(101).clientUrl() + "/consumers/readers", "application/json", "{\"name\":\"sleeper\"}", LIMIT))
         .startsWith("200"));
     assertThat(admin.run("groups describe readers --json")).contains("sleeper");
-    admin.run("configs alter --config consumer.instance.timeout.ms=1000 --config group.consumer.session.timeout.ms=1000");
+    admin.run(
+        "configs alter --config consumer.instance.timeout.ms=1000 --config group.consumer.session.timeout.ms=1000");
     Waiting.until("the consumer is removed", LIMIT,
         () -> !admin.attempt("groups describe readers --json").out().contains("sleeper"));
   }

@@ -22,7 +22,8 @@ public final class LiveBrokerView implements BrokerView {
     long fetchCommitIndex(long maxWaitMs) throws InterruptedException;
   }
 
-  public LiveBrokerView(BrokerSession session, MetadataCatalog catalog, LongSupplier recordClock, LongSupplier scheduleClock, Progress progress) {
+  public LiveBrokerView(BrokerSession session, MetadataCatalog catalog, LongSupplier recordClock,
+      LongSupplier scheduleClock, Progress progress) {
     this.recordClock = recordClock;
     this.scheduleClock = scheduleClock;
     this.progress = progress;

@@ -51,7 +51,8 @@ final class ShareAcquisition {
     var _ = receivers.receive(receive, scope, (state, now) -> settle(call, state, now, applied))
         .whenComplete((received, failure) -> {
           if (received != null && !received.messages().isEmpty() && isTooLate(store.definition().settings(),
-              services.time().get().scheduleMs() - (received.messages().getFirst().leaseExpiresAtMs() - call.leaseMs()))) {
+              services.time().get().scheduleMs()
+                  - (received.messages().getFirst().leaseExpiresAtMs() - call.leaseMs()))) {
             // If the store closes before it has returned the leases, they expire.
             var _ = CompletableFuture.supplyAsync(() -> receivers.cancel(List.of(acquire.holder())),
                 services.scheduler());
