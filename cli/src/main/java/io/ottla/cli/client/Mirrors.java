@@ -15,6 +15,8 @@ public final class Mirrors {
   public static final String CONFLICT = "conflict";
   public static final String PROMOTED = "promoted";
   private static final int NOT_FOUND_CODE = 40_415;
+  /** How long a broker may wait for one batch of a slow source. */
+  private static final Duration VERIFICATION_WAIT = Duration.ofMinutes(10);
 
   private final ClusterClient client;
 
@@ -57,8 +59,9 @@ public final class Mirrors {
 
   /** Compares one page of a partition with the source. Without an offset, it starts at the first common one. */
   public JsonNode verification(String mirror, String topic, int partition, OptionalLong offset) {
-    return get(topicPath(mirror, topic) + "/partitions/" + partition + "/verification"
-        + (offset.isPresent() ? "?offset=" + offset.getAsLong() : ""));
+    String path = topicPath(mirror, topic) + "/partitions/" + partition + "/verification"
+        + (offset.isPresent() ? "?offset=" + offset.getAsLong() : "");
+    return checked(client.read(path, ClusterClient.JSON, VERIFICATION_WAIT.plus(client.timeout()))).json();
   }
 
   public JsonNode sourceAcls(String mirror) {

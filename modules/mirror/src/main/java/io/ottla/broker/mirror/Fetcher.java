@@ -1,5 +1,6 @@
 package io.ottla.broker.mirror;
 
+import io.ottla.broker.mirror.core.FetchSize;
 import io.ottla.broker.mirror.core.Fetched;
 import io.ottla.broker.mirror.core.PartitionMirror;
 import io.ottla.broker.mirror.source.SourceLogs;
@@ -45,6 +46,7 @@ final class Fetcher {
   private volatile boolean stopped;
   /** In the order of the next fetch: a partition that has received records moves to the end. */
   private final SequencedSet<CopyTask> tasks = new LinkedHashSet<>();
+  private final FetchSize size = new FetchSize(MIN_PARTITION_BYTES, MAX_BYTES);
   private long respondedAtMs;
   private boolean fetchedAlone;
 
@@ -128,8 +130,11 @@ final class Fetcher {
     Map<CopyTask, Long> outOfRange = new HashMap<>();
     SourceLogs.Response response;
     try {
-      response = source.fetch(offsets, MAX_BYTES, partitionBytes, maxWaitMs);
+      long sentAtMs = services.clock().millis();
+      response = source.fetch(offsets, size.bytes(), Math.min(size.bytes(), partitionBytes), maxWaitMs);
+      size.onResponse(response.bytes(), services.clock().millis() - sentAtMs);
     } catch (RuntimeException e) {
+      size.onFailure();
       boolean oversized = e instanceof OttlaException error && error.code() == ErrorCode.RECORD_TOO_LARGE;
       ready.keySet().forEach(tasks::remove);
       ready.keySet().forEach(oversized ? task -> task.oversized(e) : task -> task.fail(e));

@@ -30,6 +30,8 @@ import org.jspecify.annotations.Nullable;
 public final class MirrorFacade {
   private static final long PROBE_TIMEOUT_MS = 25_000;
   private static final long READ_TIMEOUT_MS = 60_000;
+  /** A verification needs at least one whole batch, also on a slow link. A silent source fails much sooner. */
+  private static final long VERIFY_TIMEOUT_MS = 600_000;
 
   private final AdminFacade admins;
   private final Sources sources;
@@ -158,7 +160,7 @@ public final class MirrorFacade {
     if (local.partition(partition).isEmpty()) {
       throw ErrorCode.UNKNOWN_PARTITION.exception("Partition " + topic + "-" + partition + " not found.");
     }
-    return sources.call(mirror.source(), mirror.sourceClusterId(), READ_TIMEOUT_MS,
+    return sources.call(mirror.source(), mirror.sourceClusterId(), VERIFY_TIMEOUT_MS,
         source -> new PartitionComparison(services.get(), source.logs(),
             source.metadata(List.of(topic)).require(copy).requireLeader(partition), local).verify(offset));
   }

@@ -1,9 +1,12 @@
 package io.ottla.broker.mirror;
 
+import io.ottla.broker.mirror.core.FetchSize;
 import io.ottla.broker.mirror.core.Fetched;
 import io.ottla.broker.mirror.core.Overlap;
 import io.ottla.broker.mirror.core.Pages;
+import io.ottla.broker.mirror.core.PartitionMirror;
 import io.ottla.broker.mirror.core.StoredBatches;
+import io.ottla.broker.mirror.source.SourceErrors;
 import io.ottla.broker.mirror.source.SourceLogs;
 import io.ottla.broker.mirror.source.SourceMetadata;
 import io.ottla.broker.partition.OffsetSpec;
@@ -27,11 +30,15 @@ import org.jspecify.annotations.Nullable;
 final class PartitionComparison {
   private static final int MAX_BYTES = 16 * 1024 * 1024;
   private static final int FETCH_BYTES = 4 * 1024 * 1024;
+  /** On a slow link, a request returns a smaller range instead of taking longer. */
+  private static final long PAGE_MS = 5_000;
+  private static final long DOWNLOAD_MS = 60_000;
 
   private final MirrorServices services;
   private final SourceLogs source;
   private final SourceMetadata.Partition original;
   private final TopicImage topic;
+  private final FetchSize size = new FetchSize(FetchSize.MIN_BYTES, FETCH_BYTES);
 
   PartitionComparison(MirrorServices services, SourceLogs source, SourceMetadata.Partition original,
       TopicImage topic) {
@@ -90,12 +97,15 @@ final class PartitionComparison {
     try (HeldMemory pages = services.memory().open(MemoryUse.READ);
         HeldMemory records = services.memory().open(MemoryUse.READ)) {
       Expansion expansion = MirrorServices.expansion(records);
+      long startedAtMs = services.clock().millis();
       for (long bytes = 0; offset < localEnd;) {
-        if (bytes >= MAX_BYTES) {
+        long sentAtMs = services.clock().millis();
+        if (bytes >= MAX_BYTES || (offset > from && sentAtMs - startedAtMs > PAGE_MS)) {
           return new Verification(compared, null, offset);
         }
-        try (SourceLogs.Response response = source.fetch(new LinkedHashMap<>(Map.of(original, offset)), FETCH_BYTES,
-            (int) Math.min(FETCH_BYTES, MAX_BYTES - bytes), 0)) {
+        try (SourceLogs.Response response = source.fetch(new LinkedHashMap<>(Map.of(original, offset)), size.bytes(),
+            (int) Math.min(size.bytes(), MAX_BYTES - bytes), 0)) {
+          size.onResponse(response.bytes(), services.clock().millis() - sentAtMs);
           if (!response.has(original)) { // a quota applies, and only this connection knows how long to wait
             if (offset > from) {
               return new Verification(compared, null, offset);
@@ -112,11 +122,11 @@ final class PartitionComparison {
           batches.requireValidStart();
           long to = Math.min(batches.end(), localEnd);
           if (to == offset) {
-            if (offset < fetched.stableEnd()) { // a tiered source may still be downloading the records
-              Futures.sleep(100);
-              continue;
+            if (offset >= fetched.stableEnd() || isCompactedAway(offset, offset > from ? 0 : sentAtMs - startedAtMs)) {
+              break;
             }
-            break;
+            Futures.sleep(100);
+            continue;
           }
           Overlap overlap = Overlap.compare(localPages(pages), batches, offset, to, gaps, expansion);
           compared += overlap.comparedRecords();
@@ -129,6 +139,14 @@ final class PartitionComparison {
       }
     }
     return new Verification(compared, null, null);
+  }
+
+  /** Interprets empty responses below the last stable offset. A tiered source may still be downloading the records. */
+  private boolean isCompactedAway(long offset, long emptyMs) {
+    if (emptyMs > DOWNLOAD_MS) {
+      throw SourceErrors.of("The source returns no records at offset " + offset + ", although it has later offsets.");
+    }
+    return emptyMs >= PartitionMirror.EMPTY_MS && services.view().image().settings(topic).compacts();
   }
 
   private Pages localPages(HeldMemory held) {

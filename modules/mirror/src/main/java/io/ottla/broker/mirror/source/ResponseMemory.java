@@ -47,6 +47,7 @@ final class ResponseMemory {
     private final int limit;
     private final HeldMemory held = budget.open(MemoryUse.REPLICATION);
     private int bytes;
+    private @Nullable ByteBuffer arriving;
     private int rejectedBytes;
     private boolean denied;
 
@@ -69,12 +70,18 @@ final class ResponseMemory {
       }
       bytes = size;
       total += size;
-      return ByteBuffer.allocate(size);
+      arriving = ByteBuffer.allocate(size);
+      return arriving;
     }
 
     /** Returns the size of the response that is arriving or has just arrived. */
     int bytes() {
       return bytes;
+    }
+
+    /** Returns how much of the current response has arrived. */
+    int receivedBytes() {
+      return arriving == null ? 0 : arriving.position();
     }
 
     /** Returns the announced size of a response that exceeded the limit, or 0. */
@@ -88,6 +95,7 @@ final class ResponseMemory {
       denied = false;
       total -= bytes;
       bytes = 0;
+      arriving = null;
       held.hold(0);
     }
 

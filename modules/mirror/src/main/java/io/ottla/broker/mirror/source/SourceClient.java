@@ -14,6 +14,7 @@ import java.util.Optional;
 import java.util.Queue;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.function.LongSupplier;
 import org.apache.kafka.clients.ApiVersions;
 import org.apache.kafka.clients.BootstrapConfiguration;
 import org.apache.kafka.clients.ManualMetadataUpdater;
@@ -100,7 +101,7 @@ final class SourceClient implements AutoCloseable {
   private void run() {
     while (!closed) {
       try {
-        poll();
+        poll(Time.SYSTEM::milliseconds);
       } catch (RuntimeException e) { // the library does not tell which connection has caused the exception
         lanes.values().forEach(connection -> connection.close(SourceErrors
             .of("The source has sent an invalid response (" + e.getClass().getSimpleName() + ").")));
@@ -113,7 +114,8 @@ final class SourceClient implements AutoCloseable {
     metrics.close();
   }
 
-  private void poll() {
+  /** Runs one iteration of the event loop. Tests call this method instead of {@link #start}. */
+  void poll(LongSupplier clockMs) {
     for (Submitted next = submitted.poll(); next != null; next = submitted.poll()) {
       try {
         lanes.computeIfAbsent(next.lane(), this::open).add(next.request());
@@ -124,7 +126,7 @@ final class SourceClient implements AutoCloseable {
             "has an address that this broker cannot check (" + e.getClass().getSimpleName() + ")."));
       }
     }
-    long nowMs = Time.SYSTEM.milliseconds();
+    long nowMs = clockMs.getAsLong();
     lanes.values().forEach(connection -> connection.advance(nowMs));
     removeClosed();
     boolean isWaiting = memory.isAwaited() || lanes.values().stream().anyMatch(SourceConnection::hasQueuedRequests);

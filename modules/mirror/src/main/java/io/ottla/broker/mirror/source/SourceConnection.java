@@ -28,7 +28,9 @@ import org.jspecify.annotations.Nullable;
  */
 final class SourceConnection {
   private static final long SETUP_TIMEOUT_MS = 10_000;
-  private static final int REQUEST_TIMEOUT_MS = 30_000;
+  /** How long a request waits for the next byte. A large response on a slow link can take much longer. */
+  private static final long SILENCE_TIMEOUT_MS = 30_000;
+  private static final int REQUEST_TIMEOUT_MS = 3_600_000;
   /** A source's quota can delay a request before it is sent. */
   private static final long QUEUE_TIMEOUT_MS = 120_000;
   private static final long IDLE_TIMEOUT_MS = 240_000;
@@ -55,6 +57,9 @@ final class SourceConnection {
   private final long openedMs;
   private Stage stage;
   private long usedMs;
+  /** When the connection has last received a part of a response, or had no request in flight. */
+  private long activeMs;
+  private int receivedBytes;
   private boolean established;
   private @Nullable OttlaException failure;
 
@@ -104,6 +109,10 @@ final class SourceConnection {
 
   /** Connects, sends the requests that the connection accepts now, or closes the connection after a failure. */
   void advance(long nowMs) {
+    if (inFlight.isEmpty() || memory.receivedBytes() != receivedBytes) {
+      activeMs = nowMs;
+      receivedBytes = memory.receivedBytes();
+    }
     OttlaException cause = failure(nowMs);
     if (cause != null) {
       close(cause);
@@ -128,7 +137,7 @@ final class SourceConnection {
   private void send(AbstractRequest.Builder<?> builder, long nowMs, Consumer<ClientResponse> handler) {
     network.send(network.newClientRequest(id(), builder, nowMs, true, REQUEST_TIMEOUT_MS, response -> {
       if (response.wasTimedOut()) {
-        failure = error("has not responded within " + REQUEST_TIMEOUT_MS / 1_000 + " s.");
+        failure = error("has not completed a response within " + REQUEST_TIMEOUT_MS / 60_000 + " minutes.");
       } else if (!response.wasDisconnected()) {
         handler.accept(response);
       }
@@ -149,6 +158,7 @@ final class SourceConnection {
 
   private void complete(Request request, ClientResponse response) {
     inFlight.remove(request);
+    activeMs = response.receivedTimeMs();
     if (response.hasResponse()) {
       request.result().complete(
           new Reply(response.responseBody(), response.requestHeader().apiVersion(), node.id(), memory.bytes()));
@@ -169,6 +179,9 @@ final class SourceConnection {
       return error((established ? "has not responded" : "has not accepted a connection") + " within "
           + SETUP_TIMEOUT_MS / 1_000 + " s. Check its address, and security.protocol.");
     }
+    if (nowMs - activeMs > SILENCE_TIMEOUT_MS) {
+      return error("has not responded within " + SILENCE_TIMEOUT_MS / 1_000 + " s.");
+    }
     boolean isExpired = queued.isEmpty() ? inFlight.isEmpty() && nowMs - usedMs > IDLE_TIMEOUT_MS
         : nowMs - queued.getFirst().createdMs() > QUEUE_TIMEOUT_MS;
     return isExpired ? error("has not accepted a request in time.") : null;
@@ -182,7 +195,7 @@ final class SourceConnection {
     }
     if (denial != null) { // the source chooses its message, and could repeat the password in it
       return error("has rejected the SASL authentication (" + denial.getClass().getSimpleName()
-          + "). Check sasl.mechanism, and the user name and password in sasl.jaas.config.");
+          + "). Check sasl.mechanism, and the credentials in sasl.jaas.config or sasl.oauthbearer.*.");
     }
     if (memory.rejectedBytes() > 0) {
       return stage != Stage.READY

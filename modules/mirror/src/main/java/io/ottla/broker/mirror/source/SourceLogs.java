@@ -45,12 +45,13 @@ public final class SourceLogs {
   /** The response to a fetch. Its owner must close it, because it is charged to the memory budget. */
   public static final class Response implements AutoCloseable {
     private final int connection;
+    private final int bytes;
     private final Map<TopicPartition, FetchResponseData.PartitionData> partitions;
     private final HeldMemory held;
 
-    private Response(int connection, Map<TopicPartition, FetchResponseData.PartitionData> partitions,
-        HeldMemory held) {
-      this.connection = connection;
+    private Response(Reply reply, Map<TopicPartition, FetchResponseData.PartitionData> partitions, HeldMemory held) {
+      this.connection = reply.connection();
+      this.bytes = reply.bytes();
       this.partitions = partitions;
       this.held = held;
     }
@@ -58,6 +59,10 @@ public final class SourceLogs {
     /** Returns a number that changes with every reconnection. */
     public int connection() {
       return connection;
+    }
+
+    public int bytes() {
+      return bytes;
     }
 
     /** Returns false if the source has left a partition out, as it does when it enforces a quota. */
@@ -136,7 +141,7 @@ public final class SourceLogs {
     }
     Map<TopicPartition, FetchResponseData.PartitionData> partitions = response.responseData(names, reply.version());
     held.holdAnyway(reply.bytes());
-    return new Response(reply.connection(), partitions, held);
+    return new Response(reply, partitions, held);
   }
 
   private static TopicPartition nameOf(Partition partition) {

@@ -110,6 +110,11 @@ final class FakeBroker implements AutoCloseable {
     return arrived;
   }
 
+  /** Writes to the newest connection, without a request. */
+  void push(byte[] bytes) throws IOException {
+    sockets.getLast().getOutputStream().write(bytes);
+  }
+
   void disconnectOn(ApiKeys api) {
     responders.put(api, (_, _) -> {
       throw new IOException("The test closes the connection.");

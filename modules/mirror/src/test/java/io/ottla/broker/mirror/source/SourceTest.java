@@ -26,6 +26,7 @@ import java.util.Objects;
 import java.util.Set;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Predicate;
 import org.apache.kafka.common.IsolationLevel;
 import org.apache.kafka.common.compress.Compression;
@@ -410,6 +411,37 @@ class SourceTest {
     broker.close();
     assertThat(pending).failsWithin(Duration.ofSeconds(10));
     assertThat(memory.used(MemoryUse.REPLICATION)).isZero();
+  }
+
+  @Test
+  void onlySilenceEndsASlowResponse() throws IOException {
+    SourceClient client = new SourceClient(new SourceSettings("old", List.of(broker.address()), PLAINTEXT, List.of()),
+        "source", new SourceContext(() -> "local", isOwnListener, memory));
+    CompletableFuture<Boolean> arrived = broker.ignore(ApiKeys.FETCH);
+    CompletableFuture<Reply> reply =
+        client.send(broker.address(), true, FetchRequest.Builder.forConsumer((short) 12, 0, 1, Map.of()));
+    try {
+      while (!arrived.isDone() && !reply.isDone()) {
+        client.poll(System::currentTimeMillis);
+      }
+      AtomicLong nowMs = new AtomicLong(System.currentTimeMillis());
+      broker.push(ByteBuffer.allocate(100).putInt(MIB).array());
+      client.poll(nowMs::get);
+      for (int part = 0; part < 10; part++) {
+        broker.push(new byte[100]);
+        client.poll(() -> nowMs.addAndGet(10_000));
+      }
+      assertThat(reply).isNotDone();
+
+      for (int silences = 0; silences < 3 && !reply.isDone(); silences++) {
+        client.poll(() -> nowMs.addAndGet(31_000));
+      }
+      assertThat(reply).isCompletedExceptionally();
+      assertThat(reply.exceptionNow()).hasMessageContaining("has not responded within 30 s");
+    } finally {
+      client.close();
+      client.start(); // releases the connections
+    }
   }
 
   @Test
