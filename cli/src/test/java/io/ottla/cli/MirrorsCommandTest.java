@@ -398,6 +398,23 @@ class MirrorsCommandTest {
   }
 
   @Test
+  void anImportLocksNoClientOutOfAClusterThatAllowsEveryone() {
+    String named = acl("TOPIC", "User:amy", "ALLOW");
+    String wildcard = acl("TOPIC", "User:mirror", "ALLOW").replace("'a'", "'*'");
+    sourceAcls(wildcard);
+    answer(M + "/acls", ok("{'local_allows_everyone':true,'acls':[" + named + "," + wildcard + "]}"));
+    assertThat(run(ExitCode.CONFLICT, "import-acls m").err()).contains("User:mirror", "--accept-lockout");
+    assertThat(changes()).isEmpty();
+    run(ExitCode.OK, "import-acls m --accept-lockout");
+
+    String open = wildcard.replace("User:mirror", "User:*").replace("READ", "ALL");
+    for (String harmless : List.of(named, wildcard + "," + open)) {
+      answer(M + "/acls", ok("{'local_allows_everyone':true,'acls':[" + harmless + "]}"));
+      run(ExitCode.OK, "import-acls m");
+    }
+  }
+
+  @Test
   void anUnsupportedAllowAclIsReportedAndOmitted() {
     String allow = acl("TOPIC", "User:amy", "ALLOW");
     sourceAcls(acl("DELEGATION_TOKEN", "User:" + ESCAPE, "ALLOW"), allow);

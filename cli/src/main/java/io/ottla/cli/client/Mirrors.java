@@ -65,7 +65,7 @@ public final class Mirrors {
   }
 
   public JsonNode sourceAcls(String mirror) {
-    return get(path(mirror) + "/acls").path("acls");
+    return get(path(mirror) + "/acls");
   }
 
   /** Creates a mirror (status 201), or replaces its settings (status 200). */

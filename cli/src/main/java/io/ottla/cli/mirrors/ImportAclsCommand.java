@@ -15,6 +15,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 
@@ -23,18 +24,24 @@ import picocli.CommandLine.Option;
         "Run it before you select topics, and before you block writes in the source with a deny ACL. It removes no "
             + "ACL, and copies no users or passwords. If this cluster does not support an ACL, the command reports it "
             + "and exits with code 8. If such an ACL is a denial, the command adds nothing, because the other ACLs "
-            + "could grant what the source denies."})
+            + "could grant what the source denies.",
+        "", "With allow.everyone.if.no.acl.found, the first ACL on * or on the cluster ends the access of all clients "
+            + "that have no ACLs. The command then adds nothing and exits with code 4, unless you accept that."})
 final class ImportAclsCommand extends MirrorCommand {
   private static final List<String> FIELDS =
       List.of("principal", "permission", "operation", "resource_type", "resource_name", "pattern_type", "host");
 
   @Option(names = "--dry-run", description = "Show the ACLs that the command would add, and change nothing.")
   private boolean dryRun;
+  @Option(names = "--accept-lockout",
+      description = "Add the ACLs even if clients that rely on allow.everyone.if.no.acl.found lose their access.")
+  private boolean acceptLockout;
 
   @Override
   public Integer call() {
     ClusterClient client = client();
-    JsonNode source = new Mirrors(client).sourceAcls(name);
+    JsonNode response = new Mirrors(client).sourceAcls(name);
+    JsonNode source = response.path("acls");
     if (!source.isArray()) {
       throw new CommandFailure(ExitCode.FAILED, "the broker's response lacks the ACLs of the source");
     }
@@ -61,6 +68,9 @@ final class ImportAclsCommand extends MirrorCommand {
       console().printErr("no ACL is added, because without an unsupported denial the other ACLs could grant what the "
           + "source denies; replace that denial in the source, or add the ACLs with `ottla acls add`");
     }
+    if (response.path("local_allows_everyone").asBoolean() && !acceptLockout) {
+      requireNoLockout(added, present);
+    }
     if (!dryRun && !added.isEmpty()) {
       Mirrors.checked(client.write("POST", client.cluster() + "/acls:batch", Json.object().set("data", added)));
     }
@@ -75,6 +85,31 @@ final class ImportAclsCommand extends MirrorCommand {
     print(result, (dryRun ? "would add " : "added ") + console().count(added.size(), "ACL") + "; " + existing
         + " already present, " + unsupported.size() + " unsupported");
     return unsupported.isEmpty() ? ExitCode.OK : ExitCode.PARTLY_DONE;
+  }
+
+  /** An ACL that names a topic, a group or a prefix protects it on purpose, and has the same effect in the source. */
+  private static void requireNoLockout(ArrayNode added, Set<ObjectNode> present) {
+    Set<String> unaffected = Stream.concat(present.stream(), added.valueStream().filter(ImportAclsCommand::allowsAll))
+        .filter(ImportAclsCommand::coversType).map(acl -> acl.path("resource_type").asText())
+        .collect(Collectors.toSet());
+    List<String> closing = added.valueStream()
+        .filter(acl -> coversType(acl) && !unaffected.contains(acl.path("resource_type").asText()))
+        .map(acl -> String.join(" ", cells(acl))).toList();
+    if (!closing.isEmpty()) {
+      throw new CommandFailure(ExitCode.CONFLICT, "no ACL was added: this cluster has allow.everyone.if.no.acl.found, "
+          + "and the ACL '" + closing.getFirst() + "'" + (closing.size() > 1 ? " and " + (closing.size() - 1) + " more" : "")
+          + " would lock out the clients that have no ACLs",
+          "give these clients their ACLs, and repeat the command with --accept-lockout");
+    }
+  }
+
+  private static boolean coversType(JsonNode acl) {
+    return acl.path("resource_name").asText().equals("*") || acl.path("resource_type").asText().equals("CLUSTER");
+  }
+
+  private static boolean allowsAll(JsonNode acl) {
+    return !AclSupport.mayDeny(acl) && acl.path("principal").asText().equals("User:*")
+        && acl.path("operation").asText().equals("ALL") && acl.path("host").asText().equals("*");
   }
 
   private static ObjectNode fields(JsonNode acl) {

@@ -126,8 +126,9 @@ final class MirrorResources {
 
   @ApiDoc(example = """
       {'acls':[{'resource_type':'TOPIC','resource_name':'orders','pattern_type':'LITERAL','principal':'User:alice',
-      'host':'*','operation':'READ','permission':'ALLOW'}]}""")
-  record SourceAcls(List<SourceAcl> acls) {}
+      'host':'*','operation':'READ','permission':'ALLOW'}],'local_allows_everyone':false}""")
+  record SourceAcls(List<SourceAcl> acls,
+      @Schema(description = "Whether this cluster has `allow.everyone.if.no.acl.found`.") boolean localAllowsEveryone) {}
 
   record SourceAcl(String resourceType, String resourceName, String patternType, String principal, String host,
       String operation, String permission) {

@@ -12,6 +12,7 @@ import io.ottla.broker.mirror.MirrorFacade;
 import io.ottla.broker.mirror.Verification;
 import io.ottla.broker.security.RequestContext;
 import io.ottla.common.error.ErrorCode;
+import io.ottla.common.config.NodeConfig;
 import io.swagger.v3.oas.annotations.Operation;
 import io.swagger.v3.oas.annotations.Parameter;
 import io.swagger.v3.oas.annotations.responses.ApiResponse;
@@ -39,9 +40,11 @@ public final class MirrorsController {
   private static final String TOPICS = "{'topics':['orders'],'dry_run':true}";
 
   private final MirrorFacade mirrors;
+  private final boolean allowsEveryone;
 
-  public MirrorsController(MirrorFacade mirrors) {
+  public MirrorsController(MirrorFacade mirrors, NodeConfig config) {
     this.mirrors = mirrors;
+    this.allowsEveryone = config.security().everyoneWithoutAcl();
   }
 
   @Operation(operationId = "putMirror", summary = "Create or change a mirror", description = """
@@ -104,7 +107,7 @@ public final class MirrorsController {
   @GetMapping("/{mirror}/acls")
   MirrorResources.SourceAcls acls(RequestContext context, @PathVariable String mirror) {
     return new MirrorResources.SourceAcls(
-        mirrors.acls(context, mirror).stream().map(MirrorResources.SourceAcl::of).toList());
+        mirrors.acls(context, mirror).stream().map(MirrorResources.SourceAcl::of).toList(), allowsEveryone);
   }
 
   @Operation(operationId = "pauseMirror", summary = "Pause a mirror")
