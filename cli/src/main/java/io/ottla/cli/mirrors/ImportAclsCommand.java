@@ -97,7 +97,8 @@ final class ImportAclsCommand extends MirrorCommand {
         .map(acl -> String.join(" ", cells(acl))).toList();
     if (!closing.isEmpty()) {
       throw new CommandFailure(ExitCode.CONFLICT, "no ACL was added: this cluster has allow.everyone.if.no.acl.found, "
-          + "and the ACL '" + closing.getFirst() + "'" + (closing.size() > 1 ? " and " + (closing.size() - 1) + " more" : "")
+          + "and the ACL '" + closing.getFirst() + "'"
+          + (closing.size() > 1 ? " and " + (closing.size() - 1) + " more" : "")
           + " would lock out the clients that have no ACLs",
           "give these clients their ACLs, and repeat the command with --accept-lockout");
     }

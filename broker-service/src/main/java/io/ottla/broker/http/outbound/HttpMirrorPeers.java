@@ -29,6 +29,11 @@ public final class HttpMirrorPeers implements MirrorPeers {
   }
 
   @Override
+  public void skip(BrokerRegistration broker, MirrorPeers.SkipRequest request) {
+    var _ = nodes.post(broker, SKIP_PATH, request, STATUS_TIMEOUT).handle((_, _) -> true).join();
+  }
+
+  @Override
   public MirrorPeers.PromoteResponse promote(BrokerRegistration broker, MirrorPeers.PromoteRequest request) {
     try {
       PeerResponse response =

@@ -8,6 +8,7 @@ import io.ottla.common.metadata.BrokerRegistration;
 import io.ottla.common.security.Caller;
 import java.util.List;
 import java.util.Objects;
+import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 
@@ -15,8 +16,12 @@ import org.jspecify.annotations.Nullable;
 public interface MirrorPeers {
   String STATUS_PATH = "/replica/v1/mirrors/status";
   String PROMOTE_PATH = "/replica/v1/mirrors/promote";
+  String SKIP_PATH = "/replica/v1/mirrors/skip";
 
   record StatusRequest(String mirror) {}
+
+  /** Lets a partition's leader skip to an offset. Only a leader that has reported an empty end gets this request. */
+  record SkipRequest(String mirror, UUID topicId, int partition, long offset) {}
 
   /**
    * @param topics null for all mirror topics
@@ -36,6 +41,9 @@ public interface MirrorPeers {
 
   /** The future fails after a few seconds without a response. */
   CompletableFuture<BrokerStatus> status(BrokerRegistration broker, StatusRequest request);
+
+  /** Ignores any failure. The caller repeats the request until the partition's status shows its effect. */
+  void skip(BrokerRegistration broker, SkipRequest request);
 
   /** Blocks until the broker has responded, and throws its error. Throws INDETERMINATE if there is no response. */
   PromoteResponse promote(BrokerRegistration broker, PromoteRequest request);

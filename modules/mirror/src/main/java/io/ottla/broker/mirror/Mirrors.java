@@ -64,6 +64,14 @@ public final class Mirrors implements MetadataListener, AutoCloseable {
     return mirror == null ? new BrokerStatus(List.of(), null) : mirror.status();
   }
 
+  /** Applies the acceptance of an empty end, which a promotion has authorized. */
+  public void skip(MirrorPeers.SkipRequest request) {
+    RunningMirror mirror = find(request.mirror());
+    if (mirror != null) {
+      mirror.skip(request);
+    }
+  }
+
   /** Runs a promotion that another broker has authorized. */
   public MirrorPeers.PromoteResponse promote(MirrorPeers.PromoteRequest request) {
     RunningMirror mirror =

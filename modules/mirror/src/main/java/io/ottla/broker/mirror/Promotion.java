@@ -25,6 +25,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
+import java.util.stream.Collectors;
 
 /**
  * One request to promote topics without losing records. It runs on the synchronizing broker. The checks continue after
@@ -132,13 +133,37 @@ final class Promotion {
       MirrorStatus status = services.status(image(), request.mirror());
       List<Obstacle> obstacles = healthy().stream().flatMap(topic -> SwitchRules
           .ofProgress(topic, ends.getOrDefault(topic.topic(), List.of()), status, readAgoMs).stream()).toList();
-      if (obstacles.stream().noneMatch(acceptance::blocks) || remainingMs() < POLL_MS || services.view().stopped()
+      boolean isClear = obstacles.stream().noneMatch(acceptance::blocks);
+      boolean isSkipping = isClear && !isBlocked() && !request.dryRun() && skipEmptyEnds(obstacles, status);
+      if ((isClear && !isSkipping) || remainingMs() < POLL_MS || services.view().stopped()
           || (readAgoMs >= QUIET_MS && isBlocked())) {
         add(obstacles);
+        if (isSkipping) {
+          block("A partition has not skipped its empty end in time. Repeat the request.");
+        }
         return;
       }
       Futures.sleep(POLL_MS);
     }
+  }
+
+  /** Asks the leaders to skip the accepted empty ends, and returns whether there are any. */
+  private boolean skipEmptyEnds(List<Obstacle> accepted, MirrorStatus status) {
+    List<Obstacle> ends = accepted.stream().filter(obstacle -> obstacle.kind() == Kind.EMPTY_END).toList();
+    add(ends);
+    Set<String> names = ends.stream().map(Obstacle::name).collect(Collectors.toSet());
+    MetadataImage image = image();
+    status.partitions().forEach((id, one) -> {
+      Long offset = one.sourceStableOffset();
+      if (offset != null
+          && image.topic(id.topicId()).filter(topic -> names.contains(topic.name() + "-" + id.partition()))
+              .isPresent()) {
+        image.partition(id.topicId(), id.partition()).flatMap(state -> image.broker(state.leader()))
+            .ifPresent(leader -> services.peers().skip(leader,
+                new MirrorPeers.SkipRequest(request.mirror(), id.topicId(), id.partition(), offset)));
+      }
+    });
+    return !ends.isEmpty();
   }
 
   private boolean finish(Source source, Synchronizer.Steps steps, Map<String, List<Long>> first) {

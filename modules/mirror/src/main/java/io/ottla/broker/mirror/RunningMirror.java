@@ -7,6 +7,7 @@ import io.ottla.broker.partition.CopyLeader;
 import io.ottla.broker.partition.LocalReplica;
 import io.ottla.broker.runtime.Futures;
 import io.ottla.common.error.ErrorCode;
+import io.ottla.common.id.TopicIdPartition;
 import io.ottla.common.metadata.MetadataImage;
 import io.ottla.common.metadata.mirror.Mirror;
 import io.ottla.common.metadata.mirror.MirrorTopic;
@@ -126,6 +127,12 @@ final class RunningMirror implements AutoCloseable {
           .exception("Another broker has taken over the mirror's synchronization. Retry the request.");
     }
     return new Promotion(request, services, synchronizer, sources).run();
+  }
+
+  void skip(MirrorPeers.SkipRequest request) {
+    TopicIdPartition id = new TopicIdPartition(request.topicId(), request.partition());
+    router.tasks().stream().filter(task -> task.leader().replica().id().equals(id))
+        .forEach(task -> task.copy().acceptEmptyEnd(request.offset()));
   }
 
   /** Waits for no thread, so that a silent source cannot delay a shutdown. */

@@ -128,7 +128,8 @@ final class MirrorResources {
       {'acls':[{'resource_type':'TOPIC','resource_name':'orders','pattern_type':'LITERAL','principal':'User:alice',
       'host':'*','operation':'READ','permission':'ALLOW'}],'local_allows_everyone':false}""")
   record SourceAcls(List<SourceAcl> acls,
-      @Schema(description = "Whether this cluster has `allow.everyone.if.no.acl.found`.") boolean localAllowsEveryone) {}
+      @Schema(
+          description = "Whether this cluster has `allow.everyone.if.no.acl.found`.") boolean localAllowsEveryone) {}
 
   record SourceAcl(String resourceType, String resourceName, String patternType, String principal, String host,
       String operation, String permission) {

@@ -38,6 +38,8 @@ public record Obstacle(Kind kind, String name, String message) {
     SHARE_GROUP(Effect.BLOCKS_UNTIL_ACCEPTED),
     /** An open transaction holds back the copy of a partition, named TOPIC-NUMBER. */
     TRANSACTION(Effect.BLOCKS_UNTIL_ACCEPTED),
+    /** The source returns no records for the last offsets of a partition, named TOPIC-NUMBER. */
+    EMPTY_END(Effect.BLOCKS_UNTIL_ACCEPTED),
     /** Any other setting, named TOPIC/SETTING, that is not copied. */
     LOCAL_SETTING(Effect.LISTED),
     /** The source has records that a topic lacks after its switch. */

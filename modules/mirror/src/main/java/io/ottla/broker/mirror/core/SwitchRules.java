@@ -67,29 +67,40 @@ public final class SwitchRules {
       long readAgoMs) {
     List<Obstacle> obstacles = new ArrayList<>();
     for (int number = 0; number < sourceEnds.size(); number++) {
-      String obstacle = ofPartition(status.partition(topic.topicId(), number), sourceEnds.get(number), readAgoMs);
-      if (obstacle != null) {
-        obstacles.add(ofPartition(Kind.PARTITION, topic.topic(), number, obstacle));
+      Cause cause = causeOf(status.partition(topic.topicId(), number), sourceEnds.get(number), readAgoMs);
+      if (cause != null) {
+        obstacles.add(ofPartition(cause.kind(), topic.topic(), number, cause.message()));
       }
     }
     return obstacles;
   }
 
-  private static @Nullable String ofPartition(BrokerStatus.@Nullable Partition status, long sourceEnd,
-      long readAgoMs) {
+  private record Cause(Kind kind, String message) {}
+
+  private static @Nullable Cause causeOf(BrokerStatus.@Nullable Partition status, long sourceEnd, long readAgoMs) {
     if (status == null || status.endOffset() == null) {
-      return NO_LEADER;
+      return new Cause(Kind.PARTITION, NO_LEADER);
     }
     if (status.error() != null) {
-      return status.error();
+      return new Cause(Kind.PARTITION, status.error());
     }
-    if (status.endOffset() < sourceEnd) {
-      return "The copy ends at offset " + status.endOffset() + ", and the source at " + sourceEnd
-          + ". The mirror is behind, or the source has an open transaction.";
+    if (status.emptyFrom() != null) {
+      return new Cause(Kind.EMPTY_END, "The source returns no records from offset " + status.emptyFrom()
+          + " to its end at " + status.sourceStableOffset() + ". If it has compacted them, accept this obstacle to "
+          + "skip these offsets. A source that cannot read its tiered storage must be repaired instead.");
     }
-    return status.checkedAgoMs() == null || status.checkedAgoMs() > readAgoMs
-        ? "The partition has not passed the overlap check."
-        : null;
+    if (status.endOffset() < sourceEnd && !status.awaitsTransaction()) {
+      return new Cause(Kind.PARTITION, "The copy ends at offset " + status.endOffset() + ", and the source at "
+          + sourceEnd + ". The mirror is behind"
+          + (status.sourceStableOffset() == null ? ", or the source has an open transaction." : "."));
+    }
+    if (status.checkedAgoMs() == null || status.checkedAgoMs() > readAgoMs) {
+      return new Cause(Kind.PARTITION, "The partition has not passed the overlap check.");
+    }
+    return status.endOffset() >= sourceEnd ? null
+        : new Cause(Kind.TRANSACTION, "The source has an open transaction at offset " + status.openTransaction()
+            + ", so no record from there to its end at " + sourceEnd + " is copied, even if it is not part of the "
+            + "transaction. Commit or abort the transaction in the source.");
   }
 
   public static Obstacle ofPartition(Kind kind, String topic, int number, String message) {

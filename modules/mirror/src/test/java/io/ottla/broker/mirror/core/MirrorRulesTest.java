@@ -84,6 +84,30 @@ class MirrorRulesTest {
     assertThat(behind(6, 0, 0, 508).openTransaction()).isNull();
   }
 
+  private static List<Obstacle> obstacles(BrokerStatus.Partition partition) {
+    return SwitchRules.ofProgress(TOPIC, List.of(508L),
+        new MirrorStatus(Map.of(new TopicIdPartition(TOPIC.topicId(), 0), partition), null), 100);
+  }
+
+  @Test
+  void anOpenTransactionIsAcceptableOnlyAfterAllEarlierRecordsAndTheOverlapCheck() {
+    assertThat(obstacles(behind(7, 0, 0, 7))).singleElement()
+        .matches(one -> one.id().equals("transaction:orders-0") && one.message().contains("at offset 7"));
+    assertThat(obstacles(behind(6, 0, 0, 7))).map(Obstacle::id).containsExactly("partition:orders-0");
+    assertThat(obstacles(behind(7, 0, 101, 7))).map(Obstacle::id).containsExactly("partition:orders-0");
+    assertThat(obstacles(behind(7, 0, 0, 508))).singleElement()
+        .matches(one -> !one.acceptable() && !one.message().contains("transaction"));
+  }
+
+  @Test
+  void anEmptyEndIsAnObstacleOfItsOwn() {
+    BrokerStatus.Partition empty =
+        new BrokerStatus.Partition(TOPIC.topicId(), 0, 0, 507L, 508L, 0L, 0L, 0L, false, null, null, 508L, 507L);
+    assertThat(obstacles(empty)).singleElement()
+        .matches(one -> one.id().equals("empty_end:orders-0") && one.message().contains("507 to its end at 508"));
+    assertThat(MirrorReport.stall(empty)).contains("no records from offset 507");
+  }
+
   @Test
   void theStableLagIsUnknownDuringAnOutage() {
     assertThat(behind(6, 0, 0, 7).stableLag()).isEqualTo(1);
