@@ -20,6 +20,7 @@ import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.LongSupplier;
+import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.acl.AclBinding;
@@ -105,13 +106,32 @@ public final class Source implements AutoCloseable {
     return Futures.result(pending);
   }
 
+  /**
+   * Sends a request other than a fetch. The result waits for the response, so that requests can be pipelined. It
+   * repeats the request if the source closes the connection, as it does when an authentication expires.
+   */
+  Supplier<Reply> request(HostAndPort to, AbstractRequest.Builder<?> request) {
+    CompletableFuture<Reply> first = send(to, false, request);
+    return () -> {
+      for (int attempt = 1;; attempt++) {
+        try {
+          return await(attempt == 1 ? first : send(to, false, request));
+        } catch (ConnectionLostException e) {
+          if (attempt == MAX_ATTEMPTS || remainingMs.getAsLong() <= 0) {
+            throw e;
+          }
+        }
+      }
+    };
+  }
+
   /** Sends a request to the first broker that responds. */
   Reply callAny(AbstractRequest.Builder<?> request) {
     List<HostAndPort> candidates = addresses.get();
     OttlaException first = null;
     for (HostAndPort address : candidates.subList(0, Math.min(MAX_ATTEMPTS, candidates.size()))) {
       try {
-        return await(send(address, false, request));
+        return request(address, request).get();
       } catch (OttlaException e) {
         first = first == null ? e : first;
         if (remainingMs.getAsLong() <= 0) {

@@ -173,7 +173,8 @@ final class SourceConnection {
       return failure;
     }
     if (network.connectionFailed(node)) {
-      return disconnection();
+      boolean wasWorking = stage == Stage.READY && memory.rejectedBytes() == 0;
+      return wasWorking ? new ConnectionLostException(disconnection()) : disconnection();
     }
     if (stage != Stage.READY && nowMs - openedMs > SETUP_TIMEOUT_MS) {
       return error((established ? "has not responded" : "has not accepted a connection") + " within "

@@ -17,7 +17,7 @@ import java.util.SequencedCollection;
 import java.util.SequencedMap;
 import java.util.Set;
 import java.util.UUID;
-import java.util.concurrent.CompletableFuture;
+import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import org.apache.kafka.common.IsolationLevel;
@@ -178,19 +178,19 @@ public final class SourceLogs {
   }
 
   private Offsets offsets(Collection<Partition> partitions, long timestamp) {
-    Map<List<Partition>, CompletableFuture<Reply>> pending = new HashMap<>();
+    Map<List<Partition>, Supplier<Reply>> pending = new HashMap<>();
     partitions.stream().collect(Collectors.groupingBy(Partition::leader)).forEach((leader, led) -> {
       Map<String, ListOffsetsTopic> topics = new HashMap<>();
       led.forEach(one -> topics.computeIfAbsent(one.topic(), name -> new ListOffsetsTopic().setName(name)).partitions()
           .add(new ListOffsetsPartition().setPartitionIndex(one.number()).setCurrentLeaderEpoch(one.leaderEpoch())
               .setTimestamp(timestamp)));
-      pending.put(led, source.send(leader, false, ListOffsetsRequest.Builder
+      pending.put(led, source.request(leader, ListOffsetsRequest.Builder
           .forConsumer(false, IsolationLevel.READ_UNCOMMITTED).setTargetTimes(List.copyOf(topics.values()))));
     });
     Offsets offsets = new Offsets();
     pending.forEach((led, reply) -> {
       try {
-        ((ListOffsetsResponse) source.await(reply).body()).topics().forEach(topic -> topic.partitions().forEach(one -> {
+        ((ListOffsetsResponse) reply.get().body()).topics().forEach(topic -> topic.partitions().forEach(one -> {
           TopicPartition name = new TopicPartition(topic.name(), one.partitionIndex());
           if (one.errorCode() == Errors.NONE.code() && one.offset() >= 0) {
             offsets.found.put(name, one.offset());

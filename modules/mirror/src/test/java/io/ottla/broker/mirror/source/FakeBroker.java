@@ -121,6 +121,15 @@ final class FakeBroker implements AutoCloseable {
     });
   }
 
+  /** Closes the connection at the next such request, and serves the later ones as before. */
+  void disconnectOnceOn(ApiKeys api) {
+    Responder usual = Objects.requireNonNull(responders.get(api));
+    responders.put(api, (_, _) -> {
+      responders.put(api, usual);
+      throw new IOException("The test closes the connection.");
+    });
+  }
+
   List<AbstractRequest> requests() {
     return List.copyOf(requests);
   }
