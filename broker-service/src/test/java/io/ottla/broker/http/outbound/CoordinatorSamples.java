@@ -115,6 +115,7 @@ record CoordinatorSamples(CoordinatorExchanges exchanges) {
     exchanges.group("commit-for-group", new GroupCall.CommitForGroup(GROUP, offsets, USER), true);
     exchanges.group("commit-for-group mirrored", new GroupCall.CommitForGroup(GROUP, offsets, null, true), true);
     exchanges.group("committed", new GroupCall.Committed(GROUP, true), offsets);
+    exchanges.group("committed mirrored", new GroupCall.Committed(GROUP, false, true), offsets);
     exchanges.group("delete-offsets", new GroupCall.DeleteOffsets(GROUP, "orders"), true);
     exchanges.group("stage-offsets", new GroupCall.StageOffsets(GROUP, MEMBER, ID, PRODUCER, offsets, USER), true);
     exchanges.group("end-transaction", new GroupCall.EndTransaction(GROUP, PRODUCER.id(), 9, true), true);

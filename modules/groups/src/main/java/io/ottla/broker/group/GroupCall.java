@@ -203,8 +203,15 @@ public sealed interface GroupCall<A> {
    *
    * @param withStarts selects the view for backups and monitoring instead. It also has the start positions that the
    *     offset reset policy chose, and ignores pending offsets without waiting.
+   * @param mirroredOnly selects only the offsets that a mirror has copied, without waiting. A coordinator of 0.4.0
+   *     ignores it.
    */
-  record Committed(String group, boolean withStarts) implements GroupCall<List<OffsetCommit>> {
+  record Committed(String group, boolean withStarts,
+      @JsonInclude(JsonInclude.Include.NON_DEFAULT) boolean mirroredOnly) implements GroupCall<List<OffsetCommit>> {
+    public Committed(String group, boolean withStarts) {
+      this(group, withStarts, false);
+    }
+
     public Committed(String group) {
       this(group, false);
     }

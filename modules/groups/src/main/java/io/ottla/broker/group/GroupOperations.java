@@ -73,6 +73,7 @@ record GroupOperations(GroupCoordinator groups, StateStore<?> store, PollConfirm
       case CommitDelivered of -> groups.offsets().commitDelivered(of.group(), of.member(), OptionalLong.empty(), now);
       case CommitForGroup of when of.mirrored() -> groups.offsets().commitMirrored(of.group(), of.offsets(), now);
       case CommitForGroup of -> groups.offsets().commitForGroup(of.group(), of.offsets(), of.user(), now);
+      case Committed of when of.mirroredOnly() -> groups.offsets().mirrored(of.group()).map(GroupOperations::commits);
       case Committed of -> of.withStarts()
           ? groups.offsets().positions(of.group(), now).map(GroupOperations::commits)
           : groups.offsets().stable(of.group(), of.waitMs(), now).map(found -> found.map(GroupOperations::commits));

@@ -1,10 +1,13 @@
 package io.ottla.broker.mirror;
 
 import io.ottla.broker.group.GroupCall;
+import io.ottla.broker.group.core.GroupDescription;
 import io.ottla.broker.group.core.OffsetCommit;
 import io.ottla.broker.group.core.Position;
 import io.ottla.broker.group.core.TopicPartition;
 import io.ottla.broker.mirror.core.BrokerStatus;
+import io.ottla.broker.mirror.core.GroupDifference;
+import io.ottla.broker.mirror.core.Obstacle;
 import io.ottla.broker.mirror.source.Source;
 import io.ottla.broker.mirror.source.SourceErrors;
 import io.ottla.broker.mirror.source.SourceGroups;
@@ -20,6 +23,9 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeSet;
 import java.util.UUID;
 import java.util.function.IntFunction;
 import java.util.function.Supplier;
@@ -41,40 +47,82 @@ final class GroupSync {
   /** @param ends the local high watermarks by partition; a partition without one is skipped */
   record Target(UUID topicId, IntFunction<@Nullable Long> ends) {}
 
-  /** @param problems why groups may be missing */
-  record Result(List<String> problems, List<BrokerStatus.SkippedGroup> skipped) {}
+  /**
+   * @param problems why groups may be missing
+   * @param obstacles the share groups of the topics, and in a final run the groups whose offsets differ
+   */
+  record Result(List<String> problems, List<BrokerStatus.SkippedGroup> skipped, List<Obstacle> obstacles) {}
 
   GroupSync(MirrorServices services) {
     this.services = services;
   }
 
-  /** @param isFinal whether a promotion follows, so that every offset must be stable and be sent */
+  /** @param isFinal whether a promotion follows, so that every offset must be stable, be sent and be compared */
   Result run(Source source, Mirror mirror, List<HostAndPort> brokers, Map<String, Target> topics, boolean isFinal) {
     if (topics.isEmpty() || mirror.groups().isEmpty()) {
-      return new Result(List.of(), List.of());
+      return new Result(List.of(), List.of(), List.of());
     }
     SourceGroups groups = source.groups();
-    SourceGroups.Listing listing = groups.list(brokers, mirror::selectsGroup);
+    SourceGroups.Listing listing = groups.list(brokers, mirror);
+    Result result = new Result(listing.problems(), new ArrayList<>(), new ArrayList<>());
+    listing.unreachable().forEach((group, reason) -> result.skipped().add(skipped(group, reason)));
+    listing.shareGroups().forEach((group, coordinator) -> {
+      if (groups.mayShare(group, coordinator, topics.keySet())) {
+        result.obstacles().add(shareGroup(SourceErrors.printable(group)));
+      }
+    });
+    Set<String> local = new TreeSet<>();
+    if (isFinal) {
+      services.groups().groups().stream().map(GroupDescription.Summary::group).filter(mirror::selectsGroup)
+          .forEach(local::add);
+    }
     List<Map.Entry<String, HostAndPort>> all = List.copyOf(listing.coordinators().entrySet());
     Map<String, Sent> before = isFinal ? Map.of() : sent;
     sent = new HashMap<>();
-    List<BrokerStatus.SkippedGroup> skipped = new ArrayList<>();
     for (int from = 0; from < all.size(); from += GROUPS_IN_FLIGHT) {
       Map<String, Supplier<List<SourceGroups.Offset>>> pending = new LinkedHashMap<>();
       all.subList(from, Math.min(all.size(), from + GROUPS_IN_FLIGHT)).forEach(group -> pending.put(group.getKey(),
           groups.offsets(group.getKey(), group.getValue(), topics.keySet(), isFinal)));
       pending.forEach((group, offsets) -> {
+        boolean existed = local.remove(group);
         try {
-          commit(group, commitsOf(offsets.get(), topics), before.get(group));
+          List<OffsetCommit> commits = commitsOf(offsets.get(), topics);
+          commit(group, commits, before.get(group));
+          if (existed) {
+            compare(new GroupCall.Committed(group), commits, topics).ifPresent(result.obstacles()::add);
+          }
         } catch (OttlaException e) {
           if (e.code().retriable() || e.code().outcome() == Outcome.UNKNOWN) {
             throw e; // each further group would wait for the same unavailable coordinator
           }
-          skipped.add(new BrokerStatus.SkippedGroup(SourceErrors.printable(group), e.getMessage()));
+          result.skipped().add(skipped(group, e.getMessage()));
         }
       });
     }
-    return new Result(listing.problems(), skipped);
+    if (listing.problems().isEmpty()) {
+      // The source has deleted these groups, or has never had them. Only the former have offsets from the mirror.
+      local.stream().filter(group -> !listing.unreachable().containsKey(group))
+          .flatMap(group -> compare(new GroupCall.Committed(group, false, true), List.of(), topics).stream())
+          .forEach(result.obstacles()::add);
+    }
+    return result;
+  }
+
+  private static BrokerStatus.SkippedGroup skipped(String group, String reason) {
+    return new BrokerStatus.SkippedGroup(SourceErrors.printable(group), reason);
+  }
+
+  private static Obstacle shareGroup(String group) {
+    return Obstacle.Kind.SHARE_GROUP.of(group, "The position of share group '" + group + "' is not copied, so its "
+        + "consumers would skip their backlog. Let them finish it in the source, or set the group's position here.");
+  }
+
+  private Optional<Obstacle> compare(GroupCall.Committed query, List<OffsetCommit> source, Map<String, Target> topics) {
+    return GroupDifference.of(SourceErrors.printable(query.group()), source,
+        services.groups().call(query).stream().filter(offset -> {
+          Target target = topics.get(offset.partition().topic());
+          return target != null && target.ends().apply(offset.partition().partition()) != null;
+        }).toList());
   }
 
   private static List<OffsetCommit> commitsOf(List<SourceGroups.Offset> offsets, Map<String, Target> topics) {

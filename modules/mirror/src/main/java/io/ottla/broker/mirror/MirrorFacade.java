@@ -3,6 +3,7 @@ package io.ottla.broker.mirror;
 import io.ottla.broker.admin.AdminFacade;
 import io.ottla.broker.admin.AuthorizedAdmin;
 import io.ottla.broker.mirror.core.Acceptance;
+import io.ottla.broker.mirror.core.FailoverLosses;
 import io.ottla.broker.mirror.core.MirrorReport;
 import io.ottla.broker.mirror.core.MirrorStatus;
 import io.ottla.broker.mirror.core.Obstacle;
@@ -22,6 +23,7 @@ import io.ottla.common.wire.admin.MirrorChecks;
 import io.ottla.common.wire.admin.MirrorRequest;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import java.util.function.Function;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -108,6 +110,7 @@ public final class MirrorFacade {
   public Switched failover(RequestContext context, String name, Selection selection) {
     return change(context, name, "fail over", selection, admin -> {
       SwitchRules.requireNone(SwitchRules.ofNames(admin.image(), name, selection.topics()));
+      MirrorReport before = report(admin.image(), name);
       Switches switches = new Switches(services.get(), name, admin.caller());
       if (!selection.dryRun() && selection.topics() == null) {
         switches.deselect();
@@ -117,7 +120,9 @@ public final class MirrorFacade {
         switches.apply(topics.stream().map(topic -> new MirrorRequest.Switch(name, topic.topic(), topic.topicId(),
             MirrorRequest.Switch.Action.FAILOVER, 0, null, 0)).toList());
       }
-      return Optional.of(SwitchReport.leaving(topics.stream().map(MirrorTopic::topic).toList(), List.of()));
+      List<String> names = topics.stream().map(MirrorTopic::topic).toList();
+      return Optional
+          .of(SwitchReport.leaving(names, FailoverLosses.of(before, Set.copyOf(names), selection.topics() == null)));
     });
   }
 

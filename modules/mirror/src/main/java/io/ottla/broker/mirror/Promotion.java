@@ -1,6 +1,7 @@
 package io.ottla.broker.mirror;
 
 import io.ottla.broker.mirror.core.Acceptance;
+import io.ottla.broker.mirror.core.BrokerStatus;
 import io.ottla.broker.mirror.core.MirrorStatus;
 import io.ottla.broker.mirror.core.Obstacle;
 import io.ottla.broker.mirror.core.Obstacle.Kind;
@@ -195,8 +196,8 @@ final class Promotion {
     }
     GroupSync.Result groups = steps.groups().run(source, mirror(), metadata.brokers(), targets, true);
     groups.problems().forEach(this::block);
-    add(groups.skipped().stream().map(group -> Kind.GROUP.of(group.group(),
-        "The offsets of group " + group.group() + " are not copied. " + group.reason())).toList());
+    add(groups.skipped().stream().map(BrokerStatus.SkippedGroup::obstacle).toList());
+    add(groups.obstacles());
   }
 
   private void commit(Map<String, List<Long>> ends) {

@@ -4,6 +4,9 @@ import io.ottla.broker.admin.AdminGateway;
 import io.ottla.broker.mirror.core.BrokerStatus;
 import io.ottla.broker.mirror.core.MirrorReport;
 import io.ottla.broker.mirror.core.MirrorStatus;
+import io.ottla.broker.mirror.core.Obstacle;
+import io.ottla.broker.mirror.core.SwitchReport;
+import io.ottla.broker.mirror.core.UncopiedTopics;
 import io.ottla.broker.mirror.source.Source;
 import io.ottla.broker.mirror.source.SourceLogs;
 import io.ottla.broker.mirror.source.SourceMetadata;
@@ -70,7 +73,7 @@ final class Synchronizer {
     BrokerStatus.Sync last = status;
     return isActive()
         ? new BrokerStatus.Sync(last.error(), last.conflicts(), last.warnings(), last.skippedGroups(),
-            Map.copyOf(sourceEnds))
+            Map.copyOf(sourceEnds), last.uncopied())
         : null;
   }
 
@@ -99,7 +102,8 @@ final class Synchronizer {
       }
     } catch (RuntimeException e) {
       topics.interrupt();
-      report(List.of(Problems.describe(e)), status.conflicts(), status.warnings(), status.skippedGroups());
+      report(List.of(Problems.describe(e)), status.conflicts(), status.warnings(), status.skippedGroups(),
+          status.uncopied());
     } finally {
       lock.unlock();
     }
@@ -135,10 +139,14 @@ final class Synchronizer {
     try {
       copied = groups.run(source, mirror, synced.metadata().brokers(), targets, false);
     } catch (OttlaException e) {
-      copied = new GroupSync.Result(List.of("Cannot copy group offsets. " + e.getMessage()), List.of());
+      copied = new GroupSync.Result(List.of("Cannot copy group offsets. " + e.getMessage()), List.of(), List.of());
     }
+    List<Obstacle> uncopied = Stream
+        .of(UncopiedTopics.of(services.view().image(), mirror, synced.metadata().topics().keySet(), synced.problems()),
+            copied.obstacles())
+        .flatMap(entries -> entries.stream().limit(SwitchReport.MAX_ENTRIES)).toList();
     report(Stream.concat(synced.problems().values().stream(), copied.problems().stream()).toList(), synced.conflicts(),
-        synced.warnings(), copied.skipped().stream().limit(MAX_SKIPPED_GROUPS).toList());
+        synced.warnings(), copied.skipped().stream().limit(MAX_SKIPPED_GROUPS).toList(), uncopied);
   }
 
   private void storeProgress(MetadataImage image, MirrorTopic topic, MirrorStatus progress) {
@@ -179,10 +187,10 @@ final class Synchronizer {
   }
 
   private void report(List<String> errors, List<String> conflicts, Map<String, List<String>> warnings,
-      List<BrokerStatus.SkippedGroup> skipped) {
+      List<BrokerStatus.SkippedGroup> skipped, List<Obstacle> uncopied) {
     String error = errors.isEmpty() ? null
         : errors.getFirst() + (errors.size() > 1 ? " There are " + (errors.size() - 1) + " more errors." : "");
-    status = new BrokerStatus.Sync(error, conflicts, warnings, skipped, Map.of());
+    status = new BrokerStatus.Sync(error, conflicts, warnings, skipped, Map.of(), uncopied);
     if (error == null) {
       succeededAtMs = services.clock().millis();
     } else {

@@ -6,6 +6,7 @@ import com.fasterxml.jackson.annotation.JsonInclude;
 import io.ottla.broker.http.api.docs.ApiDoc;
 import io.ottla.broker.mirror.MirrorFacade;
 import io.ottla.broker.mirror.core.MirrorReport;
+import io.ottla.broker.mirror.core.Obstacle;
 import io.ottla.broker.mirror.core.SwitchReport;
 import io.ottla.broker.mirror.source.Source;
 import io.ottla.common.metadata.mirror.Mirror;
@@ -25,7 +26,7 @@ final class MirrorResources {
   private static final String MIRROR = """
       {'name':'old','source':'old','topics':['orders','shop.*'],'exclude_topics':[],'groups':['*'],'exclude_groups':[],
       'source_cluster_id':'5L6g3nShT-eMCtK--X86sw','state':'active','error':null,'skipped_groups':[],
-      'mirror_topics':[""" + TOPIC + "}]}";
+      'uncopied':[],'mirror_topics':[""" + TOPIC + "}]}";
 
   private MirrorResources() {
   }
@@ -39,6 +40,7 @@ final class MirrorResources {
       @Schema(description = "`active` or `paused`.") String state,
       @Schema(description = "Why the last synchronization of topics and groups has failed.") @Nullable String error,
       @Schema(description = "Up to 100 groups whose offsets are not copied.") List<SkippedGroup> skippedGroups,
+      @Schema(description = "The topics and share groups that are not copied.") List<MirrorObstacle> uncopied,
       List<MirrorTopicResource> mirrorTopics,
       @Schema(description = "Only after a switch.") @JsonInclude(NON_NULL) @Nullable MirrorSwitchReport report) {
     static MirrorResource of(MirrorReport report) {
@@ -53,6 +55,7 @@ final class MirrorResources {
           mirror.groups(), mirror.excludeGroups(), mirror.sourceClusterId(), mirror.paused() ? "paused" : "active",
           report.error(),
           report.skippedGroups().stream().map(one -> new SkippedGroup(one.group(), one.reason())).toList(),
+          report.uncopied().stream().filter(one -> !one.ofSetting()).map(MirrorObstacle::of).toList(),
           report.topics().stream().map(topic -> MirrorTopicResource.of(topic, false)).toList(),
           outcome == null ? null : MirrorSwitchReport.of(outcome));
     }
@@ -64,13 +67,17 @@ final class MirrorResources {
       @Schema(description = "The number of entries beyond the first 1,000.") int unlisted) {
     static MirrorSwitchReport of(SwitchReport report) {
       return new MirrorSwitchReport(report.topics(), report.leftBehind().stream()
-          .map(one -> new MirrorObstacle(one.kind().label(), one.name(), one.message(), one.acceptable())).toList(),
+          .map(MirrorObstacle::of).toList(),
           report.unlisted());
     }
   }
 
   record MirrorObstacle(String kind, String name, String message,
-      @Schema(description = "Whether a promotion's `accept` can name the entry.") boolean acceptable) {}
+      @Schema(description = "Whether a promotion's `accept` can name the entry.") boolean acceptable) {
+    static MirrorObstacle of(Obstacle entry) {
+      return new MirrorObstacle(entry.kind().label(), entry.name(), entry.message(), entry.acceptable());
+    }
+  }
 
   record SkippedGroup(String group, String reason) {}
 

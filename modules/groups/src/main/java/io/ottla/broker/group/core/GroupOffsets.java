@@ -235,6 +235,14 @@ public final class GroupOffsets {
     return context.execute(() -> offsets(context.store().group(groupId), false));
   }
 
+  /** Returns the committed offsets that a mirror has copied, and that no client has replaced. */
+  public CoordinatorResult<SortedMap<TopicPartition, CommittedOffset>> mirrored(String groupId) {
+    return committed(groupId).map(offsets -> {
+      offsets.values().removeIf(offset -> !offset.isMirrored());
+      return offsets;
+    });
+  }
+
   /**
    * Returns a group's commits and, for partitions without a commit, the positions at which it starts reading. Backups
    * store this result, so the method first writes any missing start positions of newly added partitions.

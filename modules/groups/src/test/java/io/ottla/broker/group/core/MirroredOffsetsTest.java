@@ -44,6 +44,15 @@ class MirroredOffsetsTest extends GroupFixture {
   }
 
   @Test
+  void anOffsetCountsAsMirroredUntilAClientReplacesIt() {
+    accepted(copy(5));
+    assertThat(accepted(coordinator.offsets().mirrored(GROUP))).containsOnlyKeys(orders(0));
+    accepted(commitForGroup(orders(0), 9));
+    assertThat(accepted(coordinator.offsets().mirrored(GROUP))).isEmpty();
+    assertThat(committed()).isEqualTo(Map.of(orders(0), 9L));
+  }
+
+  @Test
   void aGroupWithMembersIsUnchangedAndReportsOnlyAnOffsetThatIsTooLow() {
     accepted(copy(5));
     join("a", "orders");

@@ -2,6 +2,7 @@ package io.ottla.broker.mirror.core;
 
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.UUID;
 import org.jspecify.annotations.Nullable;
 
@@ -53,11 +54,21 @@ public record BrokerStatus(List<Partition> partitions, @Nullable Sync sync) {
   /**
    * @param conflicts the selected topics whose names other local topics have
    * @param sourceEnds the source's high watermarks of the promoted topics
+   * @param uncopied the topics, settings and share groups that are not copied; a broker of 0.4.0 omits it
    */
   public record Sync(@Nullable String error, List<String> conflicts, Map<String, List<String>> warnings,
-      List<SkippedGroup> skippedGroups, Map<String, List<Long>> sourceEnds) {
-    public static final Sync NONE = new Sync(null, List.of(), Map.of(), List.of(), Map.of());
+      List<SkippedGroup> skippedGroups, Map<String, List<Long>> sourceEnds,
+      List<Obstacle> uncopied) {
+    public static final Sync NONE = new Sync(null, List.of(), Map.of(), List.of(), Map.of(), List.of());
+
+    public Sync {
+      uncopied = Objects.requireNonNullElse(uncopied, List.of());
+    }
   }
 
-  public record SkippedGroup(String group, String reason) {}
+  public record SkippedGroup(String group, String reason) {
+    public Obstacle obstacle() {
+      return Obstacle.Kind.GROUP.of(group, "The offsets of group '" + group + "' are not copied. " + reason);
+    }
+  }
 }

@@ -16,7 +16,7 @@ import org.jspecify.annotations.Nullable;
 
 /** The description of a mirror for an operator. A null value is unknown or does not apply. */
 public record MirrorReport(Mirror mirror, @Nullable String error, List<BrokerStatus.SkippedGroup> skippedGroups,
-    List<Topic> topics) {
+    List<Obstacle> uncopied, List<Topic> topics) {
   /** Most transactions end sooner, and need no warning. */
   private static final long LONG_TRANSACTION_MS = 5_000;
 
@@ -38,7 +38,9 @@ public record MirrorReport(Mirror mirror, @Nullable String error, List<BrokerSta
             : mirrored(topic, TopicImage.partitionCount(image.topic(topic.topicId()).orElse(null)), status,
                 warnings(image, topic, sync))));
     String error = status.sync() == null ? "The broker that synchronizes the mirror has not responded." : sync.error();
-    return new MirrorReport(mirror, error, sync.skippedGroups(), List.copyOf(topics.values()));
+    List<Obstacle> uncopied = sync.uncopied().stream().filter(entry -> entry.kind() != Obstacle.Kind.TOPIC
+        || UncopiedTopics.lacks(image, mirror, entry.name())).toList();
+    return new MirrorReport(mirror, error, sync.skippedGroups(), uncopied, List.copyOf(topics.values()));
   }
 
   /** Before the switch, the log start follows the source's, so awaited queues affect only a compacted topic. */

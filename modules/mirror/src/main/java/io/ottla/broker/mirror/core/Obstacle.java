@@ -70,6 +70,10 @@ public record Obstacle(Kind kind, String name, String message) {
     return kind.label() + ":" + name;
   }
 
+  public boolean ofSetting() {
+    return kind == Kind.SETTING || kind == Kind.LOCAL_SETTING;
+  }
+
   public boolean acceptable() {
     return kind.effect() == Effect.BLOCKS_UNTIL_ACCEPTED;
   }

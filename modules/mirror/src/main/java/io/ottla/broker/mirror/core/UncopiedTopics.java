@@ -19,13 +19,16 @@ public final class UncopiedTopics {
    */
   public static List<Obstacle> of(MetadataImage image, Mirror mirror, Set<String> inSource,
       Map<String, String> problems) {
-    Map<String, ?> known = image.mirrors().topicsOf(mirror.name());
     return Stream.of(inSource.stream(), problems.keySet().stream(),
         mirror.topics().stream().filter(pattern -> !Mirror.isPrefix(pattern))).flatMap(names -> names)
-        .filter(name -> !known.containsKey(name) && mirror.matchesTopic(name)).distinct().sorted()
+        .filter(name -> lacks(image, mirror, name)).distinct().sorted()
         .map(name -> Obstacle.Kind.TOPIC.of(name, "Topic " + name + " is not copied. "
             + problems.getOrDefault(name, cause(image, mirror, name, inSource.contains(name)))))
         .toList();
+  }
+
+  static boolean lacks(MetadataImage image, Mirror mirror, String topic) {
+    return !image.mirrors().topicsOf(mirror.name()).containsKey(topic) && mirror.matchesTopic(topic);
   }
 
   private static String cause(MetadataImage image, Mirror mirror, String name, boolean isInSource) {

@@ -3,15 +3,24 @@ package io.ottla.broker.mirror.core;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.ottla.broker.group.core.OffsetCommit;
+import io.ottla.broker.group.core.Position;
+import io.ottla.broker.group.core.TopicPartition;
 import io.ottla.broker.mirror.core.Obstacle.Kind;
 import io.ottla.common.error.OttlaException;
 import io.ottla.common.metadata.MetadataImage;
 import io.ottla.common.metadata.mirror.Mirror;
+import io.ottla.common.metadata.mirror.MirrorTopic;
+import io.ottla.common.wire.WireJson;
 import io.ottla.common.wire.admin.MirrorChecks;
+import java.io.IOException;
+import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.UUID;
 import java.util.stream.IntStream;
+import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 
 /** Tests which entries the report of a switch has, and which of them block it. */
@@ -68,6 +77,43 @@ class SwitchReportTest {
         .filteredOn(mirror::selectsTopic).containsExactly("__connect_offsets", "__consumer_x");
     assertThatThrownBy(() -> MirrorChecks.validate(mirror(List.of("__consumer_offsets"), List.of())))
         .hasMessageContaining("is internal");
+  }
+
+  private static List<OffsetCommit> offsets(long... byPartition) {
+    return IntStream.range(0, byPartition.length)
+        .mapToObj(i -> new OffsetCommit(new TopicPartition("orders", i), new Position(byPartition[i], -1), ""))
+        .toList();
+  }
+
+  @Test
+  void aGroupDiffersIfEitherClusterHasAnotherOffsetOrNone() {
+    assertThat(GroupDifference.of("g", offsets(12, 3), offsets(12, 3))).isEmpty();
+    assertThat(GroupDifference.of("g", offsets(12, 3), offsets(30, 3)).orElseThrow().message())
+        .contains("offset 30 in partition orders-0, but offset 12 in the source.");
+    assertThat(GroupDifference.of("g", offsets(), offsets(15, 15)).orElseThrow().message())
+        .contains("but no offset in the source", "2 partitions");
+    assertThat(GroupDifference.of("g", offsets(1, 2), offsets(1)).orElseThrow().id()).isEqualTo("group:g");
+  }
+
+  private static MirrorReport.Topic topic(String name, @Nullable Long lag) {
+    return new MirrorReport.Topic(name, MirrorTopic.started("m", name, new UUID(1, 1), null, 0), lag, lag, 0L, null,
+        List.of(), List.of());
+  }
+
+  @Test
+  void aFailoverListsTheKnownLossesOfItsOwnTopics() {
+    MirrorReport before = new MirrorReport(mirror(List.of("*"), List.of()), null,
+        List.of(new BrokerStatus.SkippedGroup("g", "")),
+        List.of(Kind.TOPIC.of("taken", ""), Kind.SETTING.of("equal/a", ""), Kind.SETTING.of("other/a", "")),
+        List.of(topic("behind", 3L), topic("equal", 0L), topic("other", 9L), topic("unknown", null)));
+    assertThat(FailoverLosses.of(before, Set.of("behind", "equal", "unknown"), false)).map(Obstacle::id)
+        .containsExactly("records:behind", "records:unknown", "setting:equal/a", "group:g");
+    assertThat(FailoverLosses.of(before, Set.of(), true)).map(Obstacle::id).contains("topic:taken");
+  }
+
+  @Test
+  void theStatusOfAnOlderBrokerHasNoUncopiedEntries() throws IOException {
+    assertThat(WireJson.read("{}".getBytes(StandardCharsets.UTF_8), BrokerStatus.Sync.class).uncopied()).isEmpty();
   }
 
   @Test

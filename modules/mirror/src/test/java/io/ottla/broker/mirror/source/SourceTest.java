@@ -13,6 +13,7 @@ import io.ottla.common.error.OttlaException;
 import io.ottla.common.memory.HeldMemory;
 import io.ottla.common.memory.MemoryBudget;
 import io.ottla.common.memory.MemoryUse;
+import io.ottla.common.metadata.mirror.Mirror;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.nio.ByteBuffer;
@@ -33,6 +34,9 @@ import org.apache.kafka.common.compress.Compression;
 import org.apache.kafka.common.message.DescribeAclsResponseData;
 import org.apache.kafka.common.message.DescribeConfigsResponseData;
 import org.apache.kafka.common.message.DescribeConfigsResponseData.DescribeConfigsResourceResult;
+import org.apache.kafka.common.message.DescribeShareGroupOffsetsResponseData;
+import org.apache.kafka.common.message.DescribeShareGroupOffsetsResponseData.DescribeShareGroupOffsetsResponseGroup;
+import org.apache.kafka.common.message.DescribeShareGroupOffsetsResponseData.DescribeShareGroupOffsetsResponseTopic;
 import org.apache.kafka.common.message.FetchResponseData;
 import org.apache.kafka.common.message.ListGroupsResponseData;
 import org.apache.kafka.common.message.ListOffsetsResponseData;
@@ -159,8 +163,9 @@ class SourceTest {
       failing.disconnectOn(ApiKeys.API_VERSIONS);
       Source source = open(List.of(failing.address(), broker.address()), PLAINTEXT);
 
-      SourceGroups.Listing listing = source.groups().list(List.of(failing.address(), broker.address()), _ -> true);
+      SourceGroups.Listing listing = source.groups().list(List.of(failing.address(), broker.address()), selecting("*"));
       assertThat(listing.coordinators()).isEqualTo(Map.of("billing", broker.address()));
+      assertThat(listing.shareGroups()).containsOnlyKeys("jobs");
       assertThat(listing.problems()).singleElement().asString().contains(":" + failing.address().port());
       assertThat(source.metadata(List.of()).clusterId()).isEqualTo("source");
     }
@@ -178,7 +183,7 @@ class SourceTest {
             .setErrorCode(Errors.LEADER_NOT_AVAILABLE.code()))));
     broker.on(ApiKeys.METADATA, _ -> metadata);
 
-    assertThat(open(PLAINTEXT).groups().list(List.of(broker.address()), _ -> true).problems()).singleElement()
+    assertThat(open(PLAINTEXT).groups().list(List.of(broker.address()), selecting("*")).problems()).singleElement()
         .asString().contains("no coordinator");
   }
 
@@ -187,8 +192,61 @@ class SourceTest {
     broker.on(ApiKeys.LIST_GROUPS, _ -> new ListGroupsResponseData());
     serveAcls(Errors.CLUSTER_AUTHORIZATION_FAILED);
 
-    assertThat(open(PLAINTEXT).groups().list(List.of(broker.address()), _ -> true).problems()).singleElement()
+    assertThat(open(PLAINTEXT).groups().list(List.of(broker.address()), selecting("*")).problems()).singleElement()
         .asString().contains("DESCRIBE on the cluster");
+  }
+
+  private static Mirror selecting(String... groups) {
+    return new Mirror("m", "old", "source", List.of(TOPIC), List.of(), List.of(groups), List.of(), false);
+  }
+
+  @ParameterizedTest
+  @ValueSource(ints = {2, 6})
+  void namedGroupsNeedOnlyTheirOwnPermission(int findCoordinatorVersion) {
+    broker.limit(ApiKeys.FIND_COORDINATOR, findCoordinatorVersion);
+    broker.on(ApiKeys.LIST_GROUPS, _ -> new ListGroupsResponseData()
+        .setGroups(
+            List.of(new ListGroupsResponseData.ListedGroup().setGroupId("billing").setProtocolType("consumer"))));
+    broker.on(ApiKeys.FIND_COORDINATOR,
+        request -> request.getErrorResponse(Errors.GROUP_AUTHORIZATION_FAILED.exception()).data());
+    serveAcls(Errors.CLUSTER_AUTHORIZATION_FAILED);
+
+    SourceGroups.Listing listing =
+        open(PLAINTEXT).groups().list(List.of(broker.address()), selecting("billing", "secret"));
+    assertThat(listing.problems()).isEmpty();
+    assertThat(listing.coordinators()).containsOnlyKeys("billing");
+    assertThat(listing.unreachable()).containsOnlyKeys("secret");
+    assertThat(listing.unreachable().get("secret")).contains("DESCRIBE on the group");
+  }
+
+  @Test
+  void aShareGroupConcernsItsOwnTopicsOrAnyIfTheyAreUnknown() {
+    DescribeShareGroupOffsetsResponseGroup jobs = new DescribeShareGroupOffsetsResponseGroup().setGroupId("jobs")
+        .setTopics(List.of(new DescribeShareGroupOffsetsResponseTopic().setTopicName(TOPIC)));
+    broker.on(ApiKeys.DESCRIBE_SHARE_GROUP_OFFSETS,
+        _ -> new DescribeShareGroupOffsetsResponseData().setGroups(List.of(jobs)));
+    SourceGroups groups = open(PLAINTEXT).groups();
+
+    assertThat(groups.mayShare("jobs", broker.address(), Set.of(TOPIC))).isTrue();
+    assertThat(groups.mayShare("jobs", broker.address(), Set.of("other"))).isFalse();
+    broker.disconnectOn(ApiKeys.DESCRIBE_SHARE_GROUP_OFFSETS);
+    assertThat(groups.mayShare("jobs", broker.address(), Set.of("other"))).isTrue();
+  }
+
+  @Test
+  void repeatsTheRequestsOfAConnectionThatTheSourceCloses() {
+    broker.behaveAsKafka21();
+    broker.on(ApiKeys.OFFSET_FETCH, _ -> new OffsetFetchResponseData()
+        .setTopics(List.of(new OffsetFetchResponseData.OffsetFetchResponseTopic().setName(TOPIC)
+            .setPartitions(List.of(new OffsetFetchResponsePartition().setCommittedOffset(4))))));
+    broker.disconnectOnceOn(ApiKeys.OFFSET_FETCH);
+    SourceGroups groups = open(PLAINTEXT).groups();
+
+    assertThat(
+        List.of("a", "b", "c").stream().map(group -> groups.offsets(group, broker.address(), Set.of(TOPIC), true))
+            .toList())
+        .allSatisfy(offsets -> assertThat(offsets.get()).hasSize(1));
+    assertThat(broker.connections()).isEqualTo(2);
   }
 
   @ParameterizedTest
