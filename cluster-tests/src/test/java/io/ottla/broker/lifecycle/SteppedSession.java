@@ -5,6 +5,7 @@ import io.ottla.broker.lifecycle.Registrar.StartedDirectory;
 import io.ottla.common.config.NodeConfig;
 import io.ottla.common.error.ErrorCode;
 import io.ottla.common.error.OttlaException;
+import io.ottla.common.metadata.MetadataLevel;
 import io.ottla.common.security.Caller;
 import io.ottla.common.wire.admin.AdminRequest;
 import io.ottla.common.wire.admin.AdminResponse;
@@ -18,6 +19,7 @@ import io.ottla.common.wire.broker.HeartbeatResponse;
 import io.ottla.common.wire.broker.RegisterBrokerRequest;
 import io.ottla.common.wire.broker.RegisterBrokerResponse;
 import io.ottla.common.wire.broker.RestartClass;
+import io.ottla.common.wire.broker.StoredCopy;
 import java.util.List;
 import java.util.UUID;
 import java.util.function.BooleanSupplier;
@@ -100,8 +102,8 @@ public final class SteppedSession {
   }
 
   /** The registration to ask for. */
-  public RegisterBrokerRequest registration() {
-    return registrar.request(directories, clusterId, restartClass);
+  public RegisterBrokerRequest registration(@Nullable StoredCopy copy) {
+    return registrar.request(directories, clusterId, restartClass, MetadataLevel.FEATURES, copy);
   }
 
   /** A controller took it. */

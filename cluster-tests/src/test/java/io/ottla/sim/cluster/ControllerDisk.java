@@ -17,8 +17,8 @@ import java.util.Optional;
  */
 final class ControllerDisk {
   private final MemoryRaftLog entries = new MemoryRaftLog();
-  private final MemorySnapshotStore snapshots = new MemorySnapshotStore();
-  private final MemoryQuorumStateStore promises = new MemoryQuorumStateStore();
+  private MemorySnapshotStore snapshots = new MemorySnapshotStore();
+  private MemoryQuorumStateStore promises = new MemoryQuorumStateStore();
   private final RaftLog log = new MortalLog();
   private final QuorumStateStore votes = new MortalVotes();
   private int stepsToDeath = -1;
@@ -39,6 +39,28 @@ final class ControllerDisk {
   /** What a start makes of it: everything that is left is durable. */
   void open() {
     entries.flush();
+  }
+
+  /** Returns a crash-consistent copy, as the snapshot of a volume is. */
+  ControllerDisk copy() {
+    ControllerDisk copy = new ControllerDisk();
+    copy.restore(this);
+    return copy;
+  }
+
+  /** Replaces the contents with the durable contents of another disk. */
+  void restore(ControllerDisk from) {
+    long first = from.entries.firstIndex();
+    entries.reset(first - 1, from.entries.termAt(first - 1));
+    entries.append(from.entries.read(first, (int) (from.entries.durableIndex() - first + 1), Integer.MAX_VALUE));
+    entries.flush();
+    snapshots = new MemorySnapshotStore();
+    from.snapshots.newest().ifPresent(newest -> {
+      snapshots.receive(newest.id(), 0, from.snapshots.read(newest.id(), 0, Integer.MAX_VALUE));
+      var _ = snapshots.complete(newest.id(), newest.sizeInBytes()).orElseThrow();
+    });
+    promises = new MemoryQuorumStateStore();
+    from.promises.load().ifPresent(promises::store);
   }
 
   RaftLog log() {

@@ -1,6 +1,7 @@
 package io.ottla.sim.cluster;
 
 import io.ottla.common.id.TopicIdPartition;
+import io.ottla.common.metadata.LostHistory;
 import io.ottla.common.metadata.MetadataDelta;
 import io.ottla.common.metadata.MetadataImage;
 import io.ottla.common.metadata.MetadataRecord;
@@ -68,6 +69,9 @@ final class MetadataTruth {
     } catch (AssertionError broken) {
       throw new InvariantViolation(String.valueOf(broken.getMessage()), "by " + records);
     }
+    if (LostHistory.isMarked(delta.image())) {
+      throw new InvariantViolation("M44", "the controllers stop, although they have lost no entry: " + records);
+    }
     newest = delta.image();
     entries.add(new Entry(newest, records.toString()));
     listener.accept(delta);
@@ -78,10 +82,15 @@ final class MetadataTruth {
     return entries.get((int) index - 1).json();
   }
 
+  /** Returns whether an image is the committed one of its index. */
+  boolean contains(MetadataImage image) {
+    return image.index() == 0 || (image.index() <= newest.index()
+        && entries.get((int) image.index() - 1).image().digest().equals(image.digest()));
+  }
+
   /** I13, I20: an image that some node has must be the committed one of its index. */
   void mustBeTrue(String whose, MetadataImage image) {
-    if (image.index() > newest.index() || (image.index() > 0 && !entries.get((int) image.index() - 1).image().digest()
-        .equals(image.digest()))) {
+    if (!contains(image)) {
       throw new InvariantViolation("I20", whose + " has " + image + ", which is not what was committed");
     }
   }

@@ -1,20 +1,24 @@
 package io.ottla.sim.cluster;
 
+import io.ottla.broker.catalog.MetadataSource.MetadataPage;
 import io.ottla.broker.lifecycle.BrokerClock;
 import io.ottla.broker.lifecycle.DirectoryState;
 import io.ottla.broker.log.MemoryDisk;
 import io.ottla.broker.log.UnflushedTailPolicy;
 import io.ottla.broker.replica.PartitionReplica;
 import io.ottla.broker.runtime.SteppedBroker;
+import io.ottla.common.metadata.json.ImageFile;
 import io.ottla.common.random.RandomSource;
 import io.ottla.common.time.MonotonicClock;
 import io.ottla.common.wire.broker.HeartbeatResponse;
+import io.ottla.common.wire.broker.StoredCopy;
 import io.ottla.common.wire.replica.FetchRequest;
 import io.ottla.controller.control.ClusterControl;
 import io.ottla.controller.control.ControlSettings;
 import java.util.List;
 import java.util.UUID;
 import java.util.function.LongSupplier;
+import org.jspecify.annotations.Nullable;
 
 /** What a run takes from production. An injected bug replaces one of these. */
 class Production {
@@ -49,6 +53,17 @@ class Production {
   /** Whether a broker leaves a controller that answers, when its follower of the metadata wants another one. */
   boolean leavesController() {
     return true;
+  }
+
+  /** The page of the metadata log that a broker receives. */
+  MetadataPage page(MetadataPage sent) {
+    return sent;
+  }
+
+  /** The stored metadata that a starting broker reports. */
+  @Nullable
+  StoredCopy reported(ImageFile stored) {
+    return new StoredCopy(ImageFile.NAME, stored.summary().version(), stored.checksum());
   }
 
   /** What a controller says to a heartbeat. */

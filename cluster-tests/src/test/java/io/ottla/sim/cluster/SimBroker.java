@@ -26,6 +26,7 @@ import io.ottla.common.error.OttlaException;
 import io.ottla.common.id.TopicIdPartition;
 import io.ottla.common.metadata.BrokerRegistration;
 import io.ottla.common.metadata.MetadataImage;
+import io.ottla.common.metadata.json.ImageFile;
 import io.ottla.common.record.AppendLimits;
 import io.ottla.common.wire.broker.AlterPartitionsResponse;
 import io.ottla.common.wire.broker.DiskReport;
@@ -68,6 +69,7 @@ final class SimBroker extends SimProcess {
   private boolean diskIsBad;
   private long clockIsWrongByMs;
   private @Nullable Life life;
+  private @Nullable ImageFile storedImage;
 
   /** What one process has in memory. */
   private static final class Life {
@@ -154,6 +156,13 @@ final class SimBroker extends SimProcess {
     return life == null ? MetadataImage.EMPTY : life.catalog.catalog().image();
   }
 
+  /** The newest metadata that the broker knows: the applied image, or else the file {@code metadata-image}. */
+  @Nullable
+  ImageFile newestImage() {
+    return image().index() == 0 ? storedImage
+        : new ImageFile(SimCluster.CLUSTER, image(), life().catalog.catalog().checksumOf(image()));
+  }
+
   private Life life() {
     if (life == null) {
       throw new IllegalStateException("broker " + id + " is down");
@@ -181,6 +190,7 @@ final class SimBroker extends SimProcess {
     cluster.note(id, "broker starts as " + restart + " with " + report.recoveries());
     cluster.checker().restarted(this, restart, store.logs());
     SteppedCatalog catalog = new SteppedCatalog(delta -> {
+      cluster.applying(this, delta);
       SteppedBroker replicas = turns();
       if (replicas != null) {
         replicas.manager().metadata().onDelta(delta);
@@ -251,7 +261,9 @@ final class SimBroker extends SimProcess {
   private void register(Life now, SteppedBroker.Parts parts) {
     SimController to = cluster.controllers().get(now.controller);
     cluster.calls().call(this, to, ANSWER_MS,
-        Requests.register(to, now.session.registration()), answer -> {
+        Requests.register(to,
+            now.session.registration(storedImage == null ? null : cluster.production().reported(storedImage))),
+        answer -> {
           if (answer != null && answer.error() == null) {
             now.session.registered(answer.value());
             cluster.note(id, "broker registered as " + brokerEpoch());
@@ -275,7 +287,10 @@ final class SimBroker extends SimProcess {
     every(() -> config.broker().heartbeatMs(), () -> heartbeat(now));
     every(() -> random.between(1, 2 * FETCH_MS), () -> fetch(now));
     every(() -> ISR_MS, () -> checkIsr(now));
-    every(() -> random.between(300, 1_500), () -> turns(now).checkpoint());
+    every(() -> random.between(300, 1_500), () -> {
+      turns(now).checkpoint();
+      storedImage = newestImage();
+    });
     every(() -> random.between(200, 1_500), () -> cluster.production().retain(turns(now)));
     if (cluster.degrades()) {
       LatencyMonitor monitor = new LatencyMonitor(id, clock(), Map.of("disk", this::probeDisk), this::probePeer);
@@ -386,6 +401,7 @@ final class SimBroker extends SimProcess {
   /** The machine gets another, empty disk; only while down. */
   void replaceDisk() {
     disks++;
+    storedImage = null;
     disk = cluster.production().disk(random.split("disk" + disks).nextUuid());
     cluster.note(id, "broker has an empty disk");
   }
@@ -433,6 +449,7 @@ final class SimBroker extends SimProcess {
 
   private void end(Life now) {
     boolean clean = !now.over;
+    storedImage = newestImage();
     if (clean) {
       turns(now).closeCleanly();
     }
@@ -468,8 +485,8 @@ final class SimBroker extends SimProcess {
     });
   }
 
-  private static boolean take(Life now, Requests.Metadata said) {
-    MetadataPage page = said.page();
+  private boolean take(Life now, Requests.Metadata said) {
+    MetadataPage page = cluster.production().page(said.page());
     MetadataSnapshot snapshot = said.snapshot();
     try {
       return now.catalog.take(page, snapshot);

@@ -1,5 +1,6 @@
 package io.ottla.sim.cluster;
 
+import io.ottla.common.metadata.MetadataDelta;
 import io.ottla.common.metadata.settings.BalanceConfigs;
 import io.ottla.common.metadata.settings.ClusterConfigs;
 import io.ottla.controller.control.ControlSettings;
@@ -49,6 +50,7 @@ final class SimCluster {
   private boolean healed;
   private @Nullable Degrading degrading;
   private @Nullable BrokerRestores brokerRestores;
+  private @Nullable ControllerRestore controllerRestore;
   private @Nullable InvariantViolation finding;
 
   SimCluster(long seed, Production production, boolean verbose) {
@@ -102,6 +104,30 @@ final class SimCluster {
     return degrading != null;
   }
 
+  /** Adds the restore of a controller's disk to the faults. Must be called before {@link #run}. */
+  ControllerRestore restoreController() {
+    controllerRestore = new ControllerRestore(this, random.split("controller restore"));
+    return controllerRestore;
+  }
+
+  /** Takes over the entries that a controller has applied, unless the metadata has a second history. */
+  void learnFrom(SimController node) {
+    if (controllerRestore == null || controllerRestore.hasOneHistoryAfter(node)) {
+      truth.learnFrom(node);
+    }
+  }
+
+  void applying(SimBroker broker, MetadataDelta delta) {
+    if (controllerRestore != null) {
+      controllerRestore.applying(broker, delta);
+    }
+  }
+
+  /** Returns whether an injected fault explains why a controller has failed. */
+  boolean explainsFailure(RuntimeException failure) {
+    return controllerRestore != null && controllerRestore.explains(failure);
+  }
+
   private void addNodes(SeededRandom all) {
     SeededRandom identities = all.split("identities");
     List<Voter> voters = new ArrayList<>();
@@ -149,6 +175,9 @@ final class SimCluster {
       }
       scheduler.runUntil((WARM_UP_MS + plan.faultMs()) * MS);
       heal();
+      if (controllerRestore != null) {
+        controllerRestore.awaitVerdict();
+      }
       if (degrading != null) {
         degrading.awaitRecovery();
       }
@@ -181,7 +210,8 @@ final class SimCluster {
         + scheduler.nowUs() / MS + " ms\n  " + plan + "\n" + transcript.newest()
         + "replay: mvn -q -pl cluster-tests -am test -Dtest="
         + (brokerRestores != null ? "RestoredBroker"
-            : degrades() ? "Degradation" : scaling == null ? "Cluster" : "Balance")
+            : controllerRestore != null ? "RestoredController"
+                : degrades() ? "Degradation" : scaling == null ? "Cluster" : "Balance")
         + "SimulationTest "
         + "-Dsurefire.failIfNoSpecifiedTests=false -Dottla.sim.seed="
         + seed;

@@ -119,7 +119,12 @@ final class SimController extends SimProcess {
       planning = true;
       soon(PLAN_MS, this::plan);
     }
-    cluster.truth().learnFrom(this);
+    cluster.learnFrom(this);
+  }
+
+  @Override
+  protected boolean endsBy(RuntimeException failure) {
+    return cluster.explainsFailure(failure);
   }
 
   private void plan() {

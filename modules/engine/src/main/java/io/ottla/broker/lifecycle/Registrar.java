@@ -114,7 +114,7 @@ public final class Registrar {
     return request(directories, clusterId, restartClass, MetadataLevel.FEATURES, null);
   }
 
-  private RegisterBrokerRequest request(List<StartedDirectory> directories, @Nullable String clusterId,
+  RegisterBrokerRequest request(List<StartedDirectory> directories, @Nullable String clusterId,
       RestartClass restartClass, SortedMap<String, FeatureRange> features, @Nullable StoredCopy copy) {
     return new RegisterBrokerRequest(clusterId, session.brokerId(), incarnation,
         directories.stream().map(StartedDirectory::id).toList(), endpoints(), config.broker().rack(),
