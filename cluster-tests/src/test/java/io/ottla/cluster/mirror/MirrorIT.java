@@ -400,8 +400,30 @@ class MirrorIT {
 
     API.awaitTopic("m", "table", "is flagged", json -> json.path("may_lack_tombstones").asBoolean());
     assertThat(API.rejected("POST", "/mirrors/m/promote", ALL, OBSTACLE)).contains("may lack tombstones");
-    API.ok("POST", "/mirrors/m/promote", Map.of("all", true, "accept_missing_tombstones", true));
+    API.ok("POST", "/mirrors/m/promote", Map.of("all", true, "accept_missing_tombstones", true, "accept",
+        List.of("setting:table/min.cleanable.dirty.ratio")));
     assertThat(local.ends("table")).isEqualTo(source.ends("table"));
+  }
+
+  @Test
+  void aSwitchKeepsWhatTheSourceKeepsAndReportsTheSettingsThatAreNotCopied() {
+    source.create("kept.all", 1, Map.of("cleanup.policy", "", "retention.ms", "1000", "flush.messages", "1"));
+    source.create("kept.keys", 1, Map.of("cleanup.policy", "compact", "min.cleanable.dirty.ratio", "0.99"));
+    source.produce("kept.all", 0, 3, "a");
+    API.put("m", "old", "kept.*");
+    API.awaitEnds("m", "kept.all", List.of(3L));
+    API.awaitTopic("m", "kept.keys", "has a warning", json -> json.path("warnings").toString().contains("ratio=0.99"));
+
+    assertThat(API.rejected("POST", "/mirrors/m/promote", ALL, OBSTACLE))
+        .contains("Topic kept.keys: The source's setting min.cleanable.dirty.ratio=0.99").doesNotContain("kept.all");
+    assertThat(API.ok("POST", "/mirrors/m/promote", Map.of("topics", List.of("kept.all"))).findValue("left_behind")
+        .findValuesAsText("name")).containsExactly("kept.all/flush.messages", "kept.all/cleanup.policy");
+    assertThat(API.ok("POST", "/mirrors/m/failover", ALL).findValue("left_behind").findValuesAsText("name"))
+        .contains("kept.keys/min.cleanable.dirty.ratio").doesNotContain("kept.all/flush.messages");
+    assertThat(API.ok("GET", "/v3/clusters/-/topics/kept.all/configs/retention.ms", null).path("value").asText())
+        .isEqualTo("-1");
+    assertThat(API.ok("GET", "/mirrors/m/topics/kept.all", null).path("warnings").toString())
+        .contains("keeps all records");
   }
 
   @Test

@@ -8,6 +8,7 @@ import io.ottla.common.error.OttlaException;
 import io.ottla.common.metadata.ConfigResource;
 import io.ottla.common.metadata.PartitionState;
 import io.ottla.common.metadata.json.ImageSnapshot;
+import io.ottla.common.metadata.mirror.AwaitedQueues;
 import io.ottla.common.metadata.mirror.Mirror;
 import io.ottla.common.metadata.mirror.MirrorImage;
 import io.ottla.common.metadata.mirror.MirrorTopic;
@@ -156,6 +157,21 @@ class MirrorControlTest {
     assertThat(on.image().mirrors().mirrored(id)).isNotNull();
     assertThat(on.image().configs(ConfigResource.topic("back"))).doesNotContainKey("read.only");
     assertRejected(ErrorCode.INVALID_CONFIG, () -> on.alterCluster("read.only=true"));
+  }
+
+  @Test
+  void aTopicAwaitsTheQueuesOfItsSourceFromItsCreationOrAttachmentOn() {
+    on.send(new MirrorRequest.Sync("m", "shop.jobs", null, SOURCE_ID, 2, Map.of(), 7, 3));
+    change("shop.jobs", Action.FAILOVER);
+    assertThat(AwaitedQueues.of(on.image(), "shop.jobs")).isEqualTo(3);
+
+    UUID id = on.create("back");
+    on.alter("back", "read.only=true");
+    change("back", Action.ATTACH);
+    on.send(new MirrorRequest.Sync("m", "back", id, SOURCE_ID, 0, Map.of(), 7));
+    assertThat(AwaitedQueues.of(on.image(), "back")).isEqualTo(AwaitedQueues.UNKNOWN);
+    on.send(new MirrorRequest.Sync("m", "back", id, SOURCE_ID, 0, Map.of(), 7, 0));
+    assertThat(AwaitedQueues.of(on.image(), "back")).isZero();
   }
 
   @Test

@@ -103,6 +103,7 @@ final class Promotion {
     Map<String, String> problems = result.problems();
     add(topics.stream().map(MirrorTopic::topic).filter(problems::containsKey)
         .map(topic -> Kind.STATE.of(topic, Objects.requireNonNull(problems.get(topic)))).toList());
+    add(result.obstaclesOf(topics));
     if (request.topics() == null) {
       add(UncopiedTopics.of(image(), mirror(), result.metadata().topics().keySet(), problems));
     }

@@ -143,7 +143,7 @@ final class Synchronizer {
     }
     List<Obstacle> uncopied = Stream
         .of(UncopiedTopics.of(services.view().image(), mirror, synced.metadata().topics().keySet(), synced.problems()),
-            copied.obstacles())
+            synced.obstaclesOf(services.view().image().mirrors().topicsOf(name).values()), copied.obstacles())
         .flatMap(entries -> entries.stream().limit(SwitchReport.MAX_ENTRIES)).toList();
     report(Stream.concat(synced.problems().values().stream(), copied.problems().stream()).toList(), synced.conflicts(),
         synced.warnings(), copied.skipped().stream().limit(MAX_SKIPPED_GROUPS).toList(), uncopied);

@@ -1,6 +1,7 @@
 package io.ottla.broker.mirror;
 
 import io.ottla.broker.admin.AdminGateway;
+import io.ottla.broker.mirror.core.Obstacle;
 import io.ottla.broker.mirror.core.SettingChanges;
 import io.ottla.broker.mirror.core.SourceChanges;
 import io.ottla.broker.mirror.source.Source;
@@ -19,6 +20,7 @@ import io.ottla.common.metadata.settings.TopicConfigs;
 import io.ottla.common.wire.admin.MirrorRequest;
 import java.util.ArrayList;
 import java.util.Collection;
+import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -54,6 +56,13 @@ final class TopicSync {
     Map<String, List<String>> warnings() {
       return omissions.entrySet().stream().collect(Collectors.toMap(Map.Entry::getKey,
           topic -> topic.getValue().stream().map(SettingChanges.Omission::message).toList()));
+    }
+
+    /** Returns the omissions of the topics that await their switch, the obstacles first. */
+    List<Obstacle> obstaclesOf(Collection<MirrorTopic> topics) {
+      return topics.stream().filter(topic -> topic.state() != MirrorTopic.State.PROMOTED).map(MirrorTopic::topic)
+          .flatMap(topic -> omissions.getOrDefault(topic, List.of()).stream().map(one -> one.in(topic)))
+          .sorted(Comparator.comparing(entry -> !entry.acceptable())).toList();
     }
   }
 

@@ -46,7 +46,13 @@ public record SettingChanges(SortedMap<String, String> values, List<Omission> om
       Set.of(TopicConfigs.SEGMENT_BYTES, TopicConfigs.SEGMENT_MS, TopicConfigs.COMPRESSION_TYPE);
 
   /** @param obstacle whether the topic may therefore keep or accept other records than its source */
-  public record Omission(String name, String message, boolean obstacle) {}
+  public record Omission(String name, String message, boolean obstacle) {
+    /** Returns the entry for the report of a switch. */
+    public Obstacle in(String topic) {
+      return (obstacle ? Obstacle.Kind.SETTING : Obstacle.Kind.LOCAL_SETTING).of(topic + "/" + name,
+          "Topic " + topic + ": " + message);
+    }
+  }
 
   /**
    * Returns the settings of a new mirror topic. Without a key format, it gets the controller's default, which suits a

@@ -110,7 +110,10 @@ class SettingChangesTest {
     SettingChanges changes = SettingChanges.ofNewTopic(source, IMAGE);
     assertThat(names(changes, true)).containsExactly("max.decompressed.message.bytes", "min.cleanable.dirty.ratio",
         "vendor.validation");
-    assertThat(names(changes, false)).containsExactly("flush.messages");
+    SwitchReport report = SwitchReport.of(List.of("t"), changes.omissions().stream().map(one -> one.in("t")).toList(),
+        Acceptance.parse(List.of("setting:t/m*")));
+    assertThat(report.obstacles()).extracting(Obstacle::id).containsExactly("setting:t/vendor.validation");
+    assertThat(report.leftBehind()).extracting(Obstacle::id).contains("local_setting:t/flush.messages").hasSize(3);
     assertThat(names(SettingChanges.of(source, Map.of("min.cleanable.dirty.ratio", "0.01"), Map.of(), IMAGE), true))
         .doesNotContain("min.cleanable.dirty.ratio");
     assertThat(names(created("min.cleanable.dirty.ratio=0.01"), true)).as("not compacted").isEmpty();
