@@ -24,6 +24,7 @@ function mirrorOf(topics, more = {}) {
     state: 'active',
     error: null,
     skipped_groups: [],
+    uncopied: [],
     mirror_topics: topics,
     ...more,
   };
@@ -63,12 +64,14 @@ test("the list shows problems first and the broker's texts as text, and refreshe
     topicOf('users', 'conflict'),
   ];
   const skipped_groups = [{ group: `billing ${MARKUP}`, reason: `It has members. ${MARKUP}` }];
-  const mirror = mirrorOf(topics, { error: `Access denied. ${MARKUP}`, skipped_groups });
+  const uncopied = [{ kind: 'topic', name: 'ordres', message: `The source has no such topic. ${MARKUP}` }];
+  const mirror = mirrorOf(topics, { error: `Access denied. ${MARKUP}`, skipped_groups, uncopied });
   const page = await openWith(t, 'mirrors', () => ({ json: { mirrors: [mirror] } }));
 
   await page.getByText(mirror.error).waitFor();
   await page.getByText('*, except tmp.*').waitFor();
   await hasRows(page, 'Skipped groups of standby', skipped_groups.map(Object.values));
+  await hasRows(page, 'Not copied by standby', [['ordres', uncopied[0].message]]);
   const tombstones = 'Tombstones may be missing, so the topic may still have deleted keys.';
   await hasRows(page, 'Topics of the mirrors', [
     ['payments', 'standby', 'Failed', '–', '–', '–', "The topic's records differ from those in the source."],

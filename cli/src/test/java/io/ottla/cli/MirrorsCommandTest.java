@@ -333,7 +333,7 @@ class MirrorsCommandTest {
   }
 
   private static void twoEqualPartitions() {
-    answer(M, ok(mirror(topic("a", "mirroring", "0"), topic("b", "conflict", "null"), topic("c", "promoted", "0"))));
+    answer(M, ok(mirror(topic("a", "mirroring", "0"), topic("c", "promoted", "0"))));
     answer(M + "/topics/a", ok("{'topic':'a','partitions':[{'partition':0},{'partition':1}]}"));
     answer(verification(0, ""), page(10, "null", "5000000000"));
     answer(verification(0, "?offset=5000000000"), page(5, "null", "null"));
@@ -350,11 +350,29 @@ class MirrorsCommandTest {
   }
 
   @Test
+  void aSelectedTopicWithoutACopyPassesNeitherAWatchNorAVerification() {
+    twoEqualPartitions();
+    String copied = topic("a", "mirroring", "0");
+    String missing = "'uncopied':[" + obstacle("topic", "shop.typo", true) + "]";
+    for (String described : List.of(mirror(copied, topic("b", "conflict", "null")), with(mirror(copied), missing))) {
+      answer(M, ok(described));
+      assertThat(run(ExitCode.PARTLY_DONE, "verify m").err()).contains("1 topic not copied");
+      assertThat(run(ExitCode.CONFLICT, "describe m --watch").err()).contains("does not copy 1 topic");
+    }
+    assertThat(run(ExitCode.OK, "describe m").out()).contains("warning: Why");
+    run(ExitCode.OK, "verify m --topic a");
+    run(ExitCode.OK, "describe m --topic a --watch");
+    answer(M, ok(with(mirror(), missing)));
+    run(ExitCode.CONFLICT, "describe m --watch");
+  }
+
+  @Test
   void aDifferenceEndsOnlyItsPartition() {
     twoEqualPartitions();
     answer(verification(0, ""), page(0, "0", "7"));
     assertThat(run(ExitCode.CONFLICT, "verify m --topic a --json").lines()).containsExactly(json(
-        "{'compared_records':1,'different_partitions':1,'unverified_partitions':0,'partitions':["
+        "{'compared_records':1,'different_partitions':1,'unverified_partitions':0,'uncopied_topics':[],"
+            + "'partitions':["
             + "{'topic':'a','partition':0,'compared_records':0,'first_difference':0,'error':null},"
             + "{'topic':'a','partition':1,'compared_records':1,'first_difference':null,'error':null}]}"));
   }

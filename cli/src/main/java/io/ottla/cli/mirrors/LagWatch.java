@@ -52,8 +52,12 @@ final class LagWatch {
         requireProgress(mirror, watched);
         List<JsonNode> mirroring = inState(watched, Mirrors.MIRRORING);
         List<JsonNode> behind = mirroring.stream().filter(one -> !hasCaughtUp(one)).toList();
+        if (watched.isEmpty() && !mirror.hasNonNull("error")) {
+          requireCopies(mirror);
+        }
         if (!watched.isEmpty() && behind.isEmpty()
             && (topic != null || mirroring.isEmpty() || !mirror.hasNonNull("error"))) {
+          requireCopies(mirror);
           return mirror;
         }
         reportError(mirror);
@@ -102,6 +106,18 @@ final class LagWatch {
     boolean switched = !watched.isEmpty() && inState(watched, Mirrors.MIRRORING).isEmpty();
     if (Mirrors.hasState(mirror, "paused") && !switched) {
       throw stuck("is paused", Mirrors.command("resume", name) + " resumes it");
+    }
+  }
+
+  /** The other topics have caught up by then, so that one missing topic does not hide their progress. */
+  private void requireCopies(JsonNode mirror) {
+    Map<String, String> uncopied = MirrorReport.uncopiedTopics(mirror);
+    uncopied.keySet().removeIf(one -> topic != null && !one.equals(topic));
+    if (!uncopied.isEmpty()) {
+      progress.clear();
+      uncopied.values().forEach(reason -> console.printErr("error: " + reason));
+      throw stuck("does not copy " + console.count(uncopied.size(), "topic"),
+          Mirrors.command("alter", name) + " changes the selection");
     }
   }
 

@@ -7,7 +7,10 @@ import io.ottla.cli.command.Durations;
 import io.ottla.cli.terminal.Console;
 import io.ottla.cli.terminal.Table;
 import java.util.List;
+import java.util.Map;
 import java.util.OptionalLong;
+import java.util.Set;
+import java.util.TreeMap;
 import java.util.stream.Collectors;
 
 /** Prints the descriptions of mirrors as text. */
@@ -29,6 +32,16 @@ final class MirrorReport {
 
   static List<JsonNode> inState(List<JsonNode> topics, String state) {
     return topics.stream().filter(topic -> Mirrors.hasState(topic, state)).toList();
+  }
+
+  /** Returns the selected topics that have no copy, with the reasons. A cluster of 0.4.0 reports only conflicts. */
+  static Map<String, String> uncopiedTopics(JsonNode mirror) {
+    Map<String, String> uncopied = new TreeMap<>();
+    inState(topicsOf(mirror), Mirrors.CONFLICT).stream().map(topic -> text(topic.path("topic"))).forEach(topic -> uncopied
+        .put(topic, "Topic " + topic + " is not copied. This cluster already has a topic of that name."));
+    mirror.path("uncopied").valueStream().filter(entry -> entry.path("kind").asText().equals("topic"))
+        .forEach(entry -> uncopied.put(text(entry.path("name")), text(entry.path("message"))));
+    return uncopied;
   }
 
   /** Returns the sum of the topics' lags, or nothing if one of them is unknown. */
@@ -58,6 +71,10 @@ final class MirrorReport {
     console.print("topics: " + patterns(mirror, "topics"));
     console.print("groups: " + patterns(mirror, "groups"));
     topics(topicsOf(mirror));
+    Set<String> shown = topicsOf(mirror).stream().map(topic -> "topic:" + text(topic.path("topic")))
+        .collect(Collectors.toSet());
+    mirror.path("uncopied").valueStream().filter(entry -> !shown.contains(SwitchReport.id(entry)))
+        .forEach(entry -> console.print("warning: " + text(entry.path("message"))));
     mirror.path("skipped_groups").forEach(skipped -> console.print("warning: the offsets of group "
         + text(skipped.path("group")) + " are not copied: " + text(skipped.path("reason"))));
   }

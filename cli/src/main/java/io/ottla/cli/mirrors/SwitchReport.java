@@ -42,7 +42,7 @@ final class SwitchReport {
             .orElse(""));
   }
 
-  private static String id(JsonNode entry) {
+  static String id(JsonNode entry) {
     return text(entry.path("kind")) + ":" + text(entry.path("name"));
   }
 }

@@ -14,6 +14,7 @@ import io.ottla.cli.terminal.Progress;
 import io.ottla.cli.terminal.Table;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.OptionalLong;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
@@ -21,7 +22,7 @@ import picocli.CommandLine.Option;
 @Command(name = "verify", description = "Compare all records that both this cluster and the source hold.",
     footer = {"", "Examples:", "  ottla mirrors verify move", "  ottla mirrors verify move --topic orders --json", "",
         "The command reads every record in both clusters. It exits with code 4 if a partition differs, and otherwise "
-            + "with code 8 if it could compare only some partitions."})
+            + "with code 8 if it could compare only some partitions, or a selected topic is not copied."})
 final class VerifyCommand extends MirrorCommand {
   private static final String COMPARED = "compared_records";
   private static final String DIFFERENCE = "first_difference";
@@ -30,6 +31,8 @@ final class VerifyCommand extends MirrorCommand {
   @Option(names = "--topic", paramLabel = "TOPIC",
       description = "Verify only this topic; repeatable. Default: the topics in the states mirroring and failed.")
   private List<String> topics = new ArrayList<>();
+  /** The reasons, by topic. */
+  private Map<String, String> uncopied = Map.of();
 
   @Override
   public Integer call() throws InterruptedException {
@@ -79,6 +82,9 @@ final class VerifyCommand extends MirrorCommand {
     List<String> selected = !topics.isEmpty() ? topics.stream().distinct().toList()
         : MirrorReport.topicsOf(mirror).stream().filter(Mirrors::isMirrorTopic)
             .map(topic -> topic.path("topic").asText()).toList();
+    if (topics.isEmpty()) {
+      uncopied = MirrorReport.uncopiedTopics(mirror);
+    }
     if (selected.isEmpty()) {
       throw new CommandFailure(ExitCode.NOT_FOUND, "mirror " + name + " has no mirror topics to verify",
           Mirrors.command("describe", name) + " shows the state of its topics");
@@ -131,8 +137,10 @@ final class VerifyCommand extends MirrorCommand {
     long different = results.valueStream().filter(one -> one.hasNonNull(DIFFERENCE)).count();
     long failed = results.valueStream().filter(one -> one.hasNonNull(ERROR)).count();
     if (json) {
-      console().print(Json.compact(Json.object().put(COMPARED, records).put("different_partitions", different)
-          .put("unverified_partitions", failed).set("partitions", results)));
+      ObjectNode summary = Json.object().put(COMPARED, records).put("different_partitions", different)
+          .put("unverified_partitions", failed);
+      uncopied.keySet().forEach(summary.putArray("uncopied_topics")::add);
+      console().print(Json.compact(summary.set("partitions", results)));
     } else {
       Table table = new Table("TOPIC", "PARTITION", "COMPARED", "RESULT", "FIRST DIFFERENCE");
       results.forEach(one -> table.row(text(one.path("topic")), one.path("partition"), one.path(COMPARED),
@@ -140,13 +148,15 @@ final class VerifyCommand extends MirrorCommand {
       table.printTo(console());
       results.valueStream().filter(one -> one.hasNonNull(ERROR))
           .forEach(one -> console().printErr("error: " + title(one) + ": " + text(one.path(ERROR))));
+      uncopied.values().forEach(reason -> console().printErr("error: " + reason));
       console().printErr("compared " + console().count(records, "record") + " in "
-          + console().count(results.size(), "partition") + ": " + different + " different, " + failed + " unverified");
+          + console().count(results.size(), "partition") + ": " + different + " different, " + failed + " unverified"
+          + (uncopied.isEmpty() ? "" : "; " + console().count(uncopied.size(), "topic") + " not copied"));
     }
     if (different > 0) {
       return ExitCode.CONFLICT;
     }
-    if (failed == 0) {
+    if (failed == 0 && uncopied.isEmpty()) {
       return ExitCode.OK;
     }
     return failed < results.size() ? ExitCode.PARTLY_DONE : ExitCode.FAILED;

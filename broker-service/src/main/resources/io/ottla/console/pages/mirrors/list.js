@@ -39,6 +39,12 @@ const GROUP_COLUMNS = [
   { title: 'Reason', cell: (one) => html`<div class="free-text">${visible(one.reason)}</div>` },
 ];
 
+/** @type {import('../../ui/table.js').Column<Mirror['uncopied'][0]>[]} */
+const UNCOPIED_COLUMNS = [
+  { title: 'Not copied', cell: (one) => visible(one.name) },
+  { title: 'Reason', cell: (one) => html`<div class="free-text">${visible(one.message)}</div>` },
+];
+
 /** @param {string[]} patterns */
 function listed(patterns) {
   const omitted = patterns.length - MAX_PATTERNS;
@@ -66,6 +72,13 @@ function skippedGroups({ name, skipped_groups: groups }) {
       ${groups.length > shown.length ? `The first ${shown.length} are shown.` : nothing}
     </p>
     <div class="limited">${table(`Skipped groups of ${name}`, GROUP_COLUMNS, shown)}</div>`;
+}
+
+/** @param {Mirror} mirror */
+function uncopied({ name, uncopied: entries }) {
+  return entries.length === 0
+    ? nothing
+    : html`<div class="limited">${table(`Not copied by ${name}`, UNCOPIED_COLUMNS, entries)}</div>`;
 }
 
 /** @param {Mirror} mirror */
@@ -127,7 +140,7 @@ export default class MirrorsPage extends Page {
         ['Selected topics', selection(mirror.topics, mirror.exclude_topics)],
         ['Selected groups', selection(mirror.groups, mirror.exclude_groups)],
       ])}
-      ${skippedGroups(mirror)}`,
+      ${uncopied(mirror)}${skippedGroups(mirror)}`,
       session.me.may.alter_cluster ? this.#button(mirror) : nothing,
     );
   }

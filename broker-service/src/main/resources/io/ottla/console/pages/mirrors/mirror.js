@@ -16,6 +16,7 @@ import { badge, callout } from '../../ui/parts.js';
  * @property {string} state `active` or `paused`
  * @property {string | null} error
  * @property {{group: string, reason: string}[]} skipped_groups
+ * @property {{kind: string, name: string, message: string}[]} uncopied
  * @property {Topic[]} mirror_topics
  *
  * @typedef {object} Topic
