@@ -13,16 +13,19 @@ import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Deque;
 import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Set;
 import java.util.regex.MatchResult;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 
 /**
  * Runs the console blocks of a guide in their order, and expects the output that they show, where "…" stands for any
- * text. A command must succeed, unless its output starts with "ottla: ". Programs other than the CLI run in a shell.
+ * text. A command must succeed, unless a line of its output starts with "ottla: ". Programs other than the CLI run in a
+ * shell.
  */
 final class GuideSteps implements AutoCloseable {
   private static final Pattern BLOCK = Pattern.compile("```console\n(.*?)```", Pattern.DOTALL);
@@ -34,6 +37,7 @@ final class GuideSteps implements AutoCloseable {
   private final Path directory;
   private final Map<String, Operator> operators;
   private final Deque<Block> blocks = new ArrayDeque<>();
+  private final Set<Block> done = new LinkedHashSet<>();
   private final Map<String, String> replacements = new LinkedHashMap<>();
   private final List<Thread> background = new ArrayList<>();
 
@@ -74,6 +78,15 @@ final class GuideSteps implements AutoCloseable {
     run(block);
   }
 
+  /** Runs the blocks of a section that have already run once more. */
+  void repeat(String heading) throws IOException, InterruptedException {
+    List<Block> section = done.stream().filter(block -> block.heading().equals(heading)).toList();
+    assertThat(section).as(heading).isNotEmpty();
+    for (Block block : section) {
+      run(block);
+    }
+  }
+
   boolean hasNextIn(String heading) {
     return blocks.stream().anyMatch(one -> one.heading().equals(heading));
   }
@@ -84,6 +97,7 @@ final class GuideSteps implements AutoCloseable {
   }
 
   private void run(Block block) throws IOException, InterruptedException {
+    done.add(block);
     for (MatchResult step : COMMAND.matcher(block.text()).results().toList()) {
       String command = step.group(2);
       for (var replacement : replacements.entrySet()) {
@@ -104,7 +118,7 @@ final class GuideSteps implements AutoCloseable {
           .start(() -> System.out.println(operator.attempt(command.substring(0, command.length() - 2)))));
     } else if (command.startsWith("mirrors describe ")) {
       operator.await(command, pattern(shown));
-    } else if (shown.startsWith("ottla: ")) {
+    } else if (shown.lines().anyMatch(line -> line.startsWith("ottla: "))) {
       InProcessCli result = operator.attempt(command);
       assertThat(result.exitCode()).as("%s: %s", command, result).isEqualTo(ExitCode.CONFLICT);
       assertThat(result.err()).containsPattern(pattern(shown));

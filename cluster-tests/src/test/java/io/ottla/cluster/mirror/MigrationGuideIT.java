@@ -31,7 +31,7 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Follows the guide for migrating from Kafka. {@code MigrationScenario} tests its way back. */
+/** Follows the guide for migrating from Kafka. {@code MigrationScenario} tests its way back with MirrorMaker. */
 @Tag("mirror")
 class MigrationGuideIT {
   private static final String NAME = "MigrationGuideIT";
@@ -113,6 +113,7 @@ class MigrationGuideIT {
       otherClientsReachTheEnd(kafka.records(ORDERS.topic()).size(), kafka.ends(ORDERS.topic()).getFirst());
       guide.next("Switch the applications");
       guide.next("Switch the applications");
+      goBackAndResume(guide, kafka, ottla);
       for (String topic : get(kafka.admin().listTopics().names())) {
         assertThat(ottla.records(topic)).as(topic).isEqualTo(kafka.records(topic));
         assertThat(ottla.ends(topic)).as(topic).isEqualTo(kafka.ends(topic));
@@ -126,6 +127,18 @@ class MigrationGuideIT {
       guide.next("Finish");
       guide.assertFinished();
     }
+  }
+
+  private void goBackAndResume(GuideSteps guide, KafkaSide kafka, KafkaSide ottla)
+      throws IOException, InterruptedException {
+    guide.nextIn("Going back to Kafka");
+    write(kafka, "to be back");
+    get(ottla.admin().listTopics().names()).stream().filter(topic -> !topic.equals(ORDERS.topic()))
+        .forEach(topic -> ottla.set(topic, "read.only", "true"));
+    assertThat(mirrors.rejected("POST", "/mirrors/move/attach", Map.of("all", true), 40919))
+        .contains("selects no topic");
+    guide.nextIn("Going back to Kafka");
+    guide.repeat("Switch the applications");
   }
 
   /** The orders start above offset 0, contain aborted records, and end with a marker. */

@@ -19,6 +19,7 @@ import java.nio.file.StandardOpenOption;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Future;
 import java.util.stream.IntStream;
@@ -58,7 +59,8 @@ class MirrorIT {
       new MirrorApi(ClusterHarness.combined(3).withKafka().with("offsets.topic.num.partitions", "1"), "MirrorIT");
 
   @RegisterExtension
-  static final ApacheKafka KAFKA = new ApacheKafka(2);
+  static final ApacheKafka KAFKA = new ApacheKafka(2).with("share.coordinator.state.topic.replication.factor", "1")
+      .with("share.coordinator.state.topic.min.isr", "1").with("share.coordinator.state.topic.num.partitions", "1");
   @RegisterExtension
   static final SharedCluster OTTLA = new SharedCluster(API.cluster());
 
@@ -246,6 +248,48 @@ class MirrorIT {
     assertThat(API.awaitTopic("m", "pay", "has stranded offsets", json -> json.path("stranded_offsets").asLong() == 3)
         .findValues("promoted_offset")).map(JsonNode::asLong).isEqualTo(ends);
     API.ok("POST", "/mirrors/m/promote", ALL);
+  }
+
+  @Test
+  void oneReportHasEverythingThatAPromotionWouldLeaveBehind() {
+    List<String> topics = List.of("left.orders", "left.taken", "__left_offsets");
+    topics.forEach(topic -> source.create(topic, 1, Map.of()));
+    topics.forEach(topic -> source.produce(topic, 0, 40, "a"));
+    local.create("left.taken", 1, Map.of());
+    List<String> groups = List.of("left-same", "left-reset", "left-deleted", "left-tried");
+    groups.forEach(group -> source.commit(group, "left.orders", new OffsetAndMetadata(15)));
+    source.commit("", "left.orders", new OffsetAndMetadata(1));
+    get(source.admin().alterShareGroupOffsets("left-shared", Map.of(new TopicPartition("left.orders", 0), 5L)).all());
+    API.put("m", "old", "left.*", "__left_offsets", "lfet.typo");
+    groups.forEach(group -> local.awaitCommitted(group, "left.orders", 15));
+    get(source.admin().deleteConsumerGroupOffsets("left-reset", Set.of(new TopicPartition("left.orders", 0))).all());
+    get(source.admin().deleteConsumerGroups(List.of("left-deleted")).all());
+    local.commit("left-tried", "left.orders", new OffsetAndMetadata(30));
+    local.commit("left-trial", "left.orders", new OffsetAndMetadata(30));
+
+    JsonNode rejection = API.call("POST", "/mirrors/m/promote", ALL).json();
+    assertThat(ids(rejection.path("obstacles"))).as("%s", rejection).containsExactlyInAnyOrder("topic:left.taken",
+        "topic:lfet.typo", "group:", "group:left-reset", "group:left-deleted", "group:left-tried",
+        "share_group:left-shared");
+    assertThat(ids(API.ok("POST", "/mirrors/m/failover", Map.of("all", true, "dry_run", true))
+        .at("/report/left_behind"))).contains("topic:left.taken", "topic:lfet.typo", "group:");
+
+    get(local.admin().deleteConsumerGroups(List.of("left-deleted", "left-tried")).all());
+    API.ok("PUT", "/mirrors/m", Map.of("source", "old", "topics", List.of("left.*", "__left_offsets"),
+        "exclude_groups", List.of("")));
+    JsonNode report = API.ok("POST", "/mirrors/m/promote",
+        Map.of("all", true, "accept", List.of("topic:left.taken", "group:left-reset", "share_group:*")))
+        .path("report");
+    assertThat(ids(report.path("left_behind")))
+        .containsExactlyInAnyOrder("topic:left.taken", "group:left-reset", "share_group:left-shared");
+    assertThat(local.committed("left-tried", "left.orders").offset()).isEqualTo(15);
+    assertThat(local.records("__left_offsets")).hasSize(40);
+    assertThat(API.ok("POST", "/mirrors/m/promote", ALL).at("/report/topics")).isEmpty();
+    assertThat(API.rejected("POST", "/mirrors/m/attach", ALL, OBSTACLE)).contains("selects no topic");
+  }
+
+  private static List<String> ids(JsonNode entries) {
+    return entries.valueStream().map(one -> one.path("kind").asText() + ":" + one.path("name").asText()).toList();
   }
 
   @Test

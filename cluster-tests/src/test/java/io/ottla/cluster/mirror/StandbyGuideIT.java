@@ -107,6 +107,7 @@ class StandbyGuideIT {
       EAST.cluster().awaitReady();
       makeEastTheStandby(guide, east, west);
       switchBack(guide, east, west);
+      makeWestTheStandbyAgain(east, west);
       guide.assertFinished();
     }
   }
@@ -263,6 +264,16 @@ class StandbyGuideIT {
     assertThat(register(east, "returns-value", ",{\"name\":\"item\",\"type\":\"long\"}")).contains("id 100001");
     write(east, "to be");
     count(east);
+  }
+
+  /** The guide refers to its earlier section with the names exchanged. After a planned switch, nothing is stranded. */
+  private void makeWestTheStandbyAgain(Site east, Site west) {
+    List.of("jobs", "reprice").forEach(queue -> west.admin().run("queues pause " + queue));
+    east.admin().run("mirrors delete from-west");
+    west.admin().run("mirrors create from-east --source east --topic *");
+    assertThat(west.admin().run("mirrors attach from-east --all")).contains("attached all topics");
+    awaitCopies(east, west);
+    west.admin().run("mirrors verify from-east");
   }
 
   /** The guide shows this command only for the topic orders. */
