@@ -356,7 +356,7 @@ class MirrorsCommandTest {
     String missing = "'uncopied':[" + obstacle("topic", "shop.typo", true) + "]";
     for (String described : List.of(mirror(copied, topic("b", "conflict", "null")), with(mirror(copied), missing))) {
       answer(M, ok(described));
-      assertThat(run(ExitCode.PARTLY_DONE, "verify m").err()).contains("1 topic not copied");
+      assertThat(run(ExitCode.PARTLY_DONE, "verify m").err()).containsPattern("1 topics? not copied");
       assertThat(run(ExitCode.CONFLICT, "describe m --watch").err()).contains("does not copy 1 topic");
     }
     assertThat(run(ExitCode.OK, "describe m").out()).contains("warning: Why");

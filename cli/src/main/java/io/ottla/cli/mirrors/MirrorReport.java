@@ -37,8 +37,9 @@ final class MirrorReport {
   /** Returns the selected topics that have no copy, with the reasons. A cluster of 0.4.0 reports only conflicts. */
   static Map<String, String> uncopiedTopics(JsonNode mirror) {
     Map<String, String> uncopied = new TreeMap<>();
-    inState(topicsOf(mirror), Mirrors.CONFLICT).stream().map(topic -> text(topic.path("topic"))).forEach(topic -> uncopied
-        .put(topic, "Topic " + topic + " is not copied. This cluster already has a topic of that name."));
+    inState(topicsOf(mirror), Mirrors.CONFLICT).stream().map(topic -> text(topic.path("topic")))
+        .forEach(topic -> uncopied
+            .put(topic, "Topic " + topic + " is not copied. This cluster already has a topic of that name."));
     mirror.path("uncopied").valueStream().filter(entry -> entry.path("kind").asText().equals("topic"))
         .forEach(entry -> uncopied.put(text(entry.path("name")), text(entry.path("message"))));
     return uncopied;
