@@ -41,17 +41,20 @@ import org.jspecify.annotations.Nullable;
 public final class AnyHostProtocol extends Http11NioProtocol {
   /** The request attribute that holds the permit from the concurrency limiter ({@link TomcatListener#limit}). */
   public static final String PERMIT = "io.ottla.permit";
+  /** The maximum number of headers in a request. */
+  public static final int MAX_HEADERS = 100;
   private static final String CONNECTION = "io.ottla.connection";
 
   private volatile int headTimeoutMs = 10_000;
 
   /** Tomcat calls this constructor by reflection. */
   public AnyHostProtocol() {
-    super(new AdmissionEndpoint());
+    this(new AdmissionEndpoint());
   }
 
   AnyHostProtocol(NioEndpoint endpoint) {
     super(endpoint);
+    setMaxHeaderCount(MAX_HEADERS);
   }
 
   AdmissionEndpoint admission() {

@@ -10,6 +10,7 @@ import org.apache.catalina.connector.Response;
 import org.apache.catalina.core.StandardHost;
 import org.apache.catalina.valves.ErrorReportValve;
 import org.apache.coyote.http11.Http11InputBuffer;
+import org.apache.tomcat.util.http.MimeHeaders;
 import org.apache.tomcat.util.res.StringManager;
 import org.jspecify.annotations.Nullable;
 import org.springframework.boot.web.embedded.tomcat.TomcatServletWebServerFactory;
@@ -20,9 +21,11 @@ import org.springframework.boot.web.embedded.tomcat.TomcatServletWebServerFactor
  * handler.
  */
 public final class JsonErrorReportValve extends ErrorReportValve {
-  /** Tomcat reports oversized headers as a 400 that only the exception's message distinguishes. */
+  /** Tomcat reports oversized and too many headers as a 400 that only the exception's message distinguishes. */
   private static final String HEADERS_TOO_LARGE = StringManager.getManager(Http11InputBuffer.class)
       .getString("iib.requestheadertoolarge.error");
+  private static final String TOO_MANY_HEADERS = StringManager.getManager(MimeHeaders.class)
+      .getString("headers.maxCountFail", AnyHostProtocol.MAX_HEADERS);
 
   private final UnaryOperator<String> mediaTypeOfPath;
   private final IntFunction<String> bodyOfStatus;
@@ -47,7 +50,8 @@ public final class JsonErrorReportValve extends ErrorReportValve {
     if (response.getStatus() < 400 || response.getContentWritten() > 0 || !response.setErrorReported()) {
       return;
     }
-    if (response.getStatus() == 400 && failure != null && HEADERS_TOO_LARGE.equals(failure.getMessage())) {
+    if (response.getStatus() == 400 && failure != null
+        && (HEADERS_TOO_LARGE.equals(failure.getMessage()) || TOO_MANY_HEADERS.equals(failure.getMessage()))) {
       response.setStatus(431);
     }
     try {

@@ -8,6 +8,7 @@ import io.ottla.common.error.ErrorCode;
 import io.ottla.common.error.OttlaException;
 import io.ottla.common.error.Outcome;
 import io.ottla.common.http.HttpError;
+import io.ottla.common.tomcat.AnyHostProtocol;
 import jakarta.servlet.http.HttpServletRequest;
 import jakarta.servlet.http.HttpServletResponse;
 import java.io.IOException;
@@ -142,8 +143,9 @@ public final class ErrorResponseWriter {
       case 414 -> "The request target is too long.";
       case 415 -> "The content type is not supported here.";
       case 417 -> "The expectation cannot be met.";
-      case 431 -> "The request line and headers exceed the limit of 16 KB. If the request has an access token,"
-          + " configure the issuer to put fewer groups or claims in it.";
+      case 431 -> "The request has more than " + AnyHostProtocol.MAX_HEADERS + " headers, or its request line and "
+          + "headers exceed the limit of 16 KB. Send many record headers in a JSON body instead. If the request has an "
+          + "access token, configure the issuer to put fewer groups or claims in it.";
       case 501 -> "This method is not implemented.";
       case 503 -> "The server is temporarily unable to handle the request.";
       case 505 -> "This HTTP version is not supported.";

@@ -404,7 +404,11 @@ class BadInputTest {
     assertRawRefusal(raw("GET /topics HTTP/1.1\r\nHost: a\r\nX-Long: " + "x".repeat(20_000) + "\r\n\r\n"), 431);
     assertRawRefusal(raw("POST /topics/orders HTTP/1.1\r\nHost: a\r\nContent-Type: application/json\r\n"
         + "Content-Length: 5\r\nContent-Length: 6\r\nConnection: close\r\n\r\n{}"), 400);
-    assertRawRefusal(raw("GET /topics HTTP/1.1\r\nHost: a\r\n" + "X: y\r\n".repeat(101) + "\r\n"), 400);
+    String twoHeaders = "GET /topics HTTP/1.1\r\nHost: a\r\nConnection: close\r\n";
+    assertThat(raw(twoHeaders + "X: y\r\n".repeat(98) + "\r\n")).startsWith("HTTP/1.1 200");
+    String tooMany = raw(twoHeaders + "X: y\r\n".repeat(99) + "\r\n");
+    assertRawRefusal(tooMany, 431);
+    assertThat(tooMany).contains("more than 100 headers");
     assertRawRefusal(raw("GET /topics/" + "x".repeat(20_000) + " HTTP/1.1\r\nHost: a\r\n\r\n"), 414);
     assertRawRefusal(raw("POST /topics/orders HTTP/1.1\r\nHost: a\r\nContent-Type: application/json\r\n"
         + "Transfer-Encoding: chunked\r\nConnection: close\r\n\r\nzz\r\n{}\r\n0\r\n\r\n"), 400);
