@@ -69,17 +69,21 @@ public final class HeldMemory implements AutoCloseable {
     return change(bytes, false);
   }
 
-  /** Sets the held amount to {@code bytes}. Throws {@link OttlaException} (BUSY) if the budget denies the increase. */
+  /**
+   * Sets the held amount to {@code bytes}.
+   *
+   * @throws OttlaException BUSY if the budget denies the increase; an {@link ExceedsBudgetException} if it always would
+   */
   public void hold(long bytes) {
     if (!change(bytes, false)) {
-      throw busy();
+      throw rejection(bytes);
     }
   }
 
   /** Increases the held amount by {@code bytes}. Fails like {@link #hold}. */
   public void add(long bytes) {
     if (!change(bytes, true)) {
-      throw busy();
+      throw rejection(bytes() + bytes);
     }
   }
 
@@ -90,7 +94,13 @@ public final class HeldMemory implements AutoCloseable {
 
   /** Like {@link #add}, but caps the total at {@link #largest()} minus the memory of the open connections. */
   public void addUpToAll(long bytes) {
-    add(Math.clamp(largest() - budget.connectionBytes() - bytes(), 0, bytes));
+    if (!tryAdd(Math.clamp(largest() - budget.connectionBytes() - bytes(), 0, bytes))) {
+      throw busy();
+    }
+  }
+
+  private synchronized OttlaException rejection(long wanted) {
+    return closed ? busy() : budget.rejection(use, budget.charge(wanted));
   }
 
   private boolean change(long bytes, boolean more) {
@@ -117,10 +127,10 @@ public final class HeldMemory implements AutoCloseable {
     return budget.charge(Math.max(bytes, reserved));
   }
 
-  /** Throws {@link OttlaException} (BUSY) unless {@code more} additional bytes are available now. Reserves nothing. */
+  /** Fails like {@link #hold} unless {@code more} additional bytes are available now. Reserves nothing. */
   public synchronized void expect(long more) {
     if (!budget.fits(use, user, taken(held), budget.charge(Math.max(held, reserved) + more))) {
-      throw busy();
+      throw rejection(Math.max(held, reserved) + more);
     }
   }
 
@@ -132,7 +142,7 @@ public final class HeldMemory implements AutoCloseable {
    */
   public synchronized void reserve(long bytes) {
     if (closed || !budget.change(use, user, taken(held), budget.charge(Math.max(held, bytes)))) {
-      throw busy();
+      throw rejection(bytes);
     }
     reserved = bytes;
   }

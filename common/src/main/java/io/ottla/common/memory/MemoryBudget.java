@@ -1,5 +1,6 @@
 package io.ottla.common.memory;
 
+import io.ottla.common.error.OttlaException;
 import java.util.Arrays;
 import java.util.HashMap;
 import java.util.List;
@@ -39,6 +40,10 @@ public final class MemoryBudget {
   private static final int FOR_OTHER_USERS = 8;
   /** Arrays of up to 1/UNPADDED of a region leave at most that part of a region unused, which the headroom covers. */
   private static final int UNPADDED = 8;
+  /** Connections lower the size from which a request counts as too large by at most 1/FOR_CONNECTIONS of the limit. */
+  private static final int FOR_CONNECTIONS = 8;
+  /** Even a broker that is nearly idle has small requests, which hold up to 1/FOR_BACKGROUND of the limit. */
+  private static final int FOR_BACKGROUND = 64;
   /** The maximum size of a small reservation. */
   static final long SMALL_BYTES = 256 * 1024;
 
@@ -193,6 +198,19 @@ public final class MemoryBudget {
       retryReserveUntil[use.ordinal()] = nanoTime.getAsLong() + RETRY_RESERVE_NANOS;
     }
     return false;
+  }
+
+  /**
+   * Returns the error for a reservation that was denied this size. A request that grows in small steps is denied before
+   * it reaches {@link #largestHolding}, because connections and small requests always hold a part of that memory.
+   */
+  synchronized OttlaException rejection(MemoryUse use, long to) {
+    long attainable = largestHolding() - Math.min(connectionBytes(), limit / FOR_CONNECTIONS) - limit / FOR_BACKGROUND;
+    if (to <= attainable) {
+      return HeldMemory.busy();
+    }
+    retryReserve[use.ordinal()] = 0; // a retry would fail too
+    return new ExceedsBudgetException(dataFor(attainable));
   }
 
   /** Resizes a reservation. Returns false, leaving it unchanged, if there is not enough memory for an increase. */

@@ -33,6 +33,35 @@ final class MemoryBudgetTest {
     }
   }
 
+  @Test
+  void aRequestThatGrowsInStepsBeyondWhatAnIdleBrokerHasExceedsTheBudget() {
+    budget.reserveForConnections(() -> 5 * MIB);
+    budget.open(MemoryUse.PRODUCE).hold(MemoryBudget.REQUEST_BYTES);
+    try (HeldMemory request = budget.open(MemoryUse.PRODUCE)) {
+      assertThatThrownBy(() -> {
+        for (long bytes = 0; bytes < LIMIT; bytes += 8_192) {
+          request.add(8_192);
+        }
+      }).isInstanceOfSatisfying(ExceedsBudgetException.class,
+          e -> assertThat(e.forClient().code()).isEqualTo(ErrorCode.REQUEST_TOO_LARGE));
+      assertThatThrownBy(() -> request.expect(LIMIT)).isInstanceOf(ExceedsBudgetException.class);
+      assertThatThrownBy(() -> request.reserve(LIMIT)).isInstanceOf(ExceedsBudgetException.class);
+    }
+    assertThat(budget.open(MemoryUse.READ).tryHold(LIMIT / 2)).as("no memory is kept for a retry").isTrue();
+  }
+
+  @Test
+  void aRequestThatIsDeniedBecauseOfOtherClientsCanBeRetried() {
+    HeldMemory request = budget.open(MemoryUse.PRODUCE);
+    try (HeldMemory other = budget.open(MemoryUse.PRODUCE)) {
+      other.hold(LIMIT / 2);
+      assertThatThrownBy(() -> request.hold(LIMIT / 2)).isExactlyInstanceOf(OttlaException.class);
+      assertThatThrownBy(() -> request.addUpToAll(LIMIT)).isExactlyInstanceOf(OttlaException.class);
+    }
+    budget.reserveForConnections(() -> LIMIT / 4 * 3);
+    assertThatThrownBy(() -> request.hold(MIB)).isExactlyInstanceOf(OttlaException.class);
+  }
+
   private List<HeldMemory> takeAll(@Nullable String user, MemoryUse use) {
     List<HeldMemory> taken = new ArrayList<>();
     HeldMemory next = budget.open(use).chargeTo(user);

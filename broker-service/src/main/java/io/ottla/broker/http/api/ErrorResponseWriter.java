@@ -8,6 +8,7 @@ import io.ottla.common.error.ErrorCode;
 import io.ottla.common.error.OttlaException;
 import io.ottla.common.error.Outcome;
 import io.ottla.common.http.HttpError;
+import io.ottla.common.memory.ExceedsBudgetException;
 import io.ottla.common.tomcat.AnyHostProtocol;
 import jakarta.servlet.http.HttpServletRequest;
 import jakarta.servlet.http.HttpServletResponse;
@@ -59,8 +60,9 @@ public final class ErrorResponseWriter {
   }
 
   /** Replaces the response with an error in the listener's format, unless the response is already committed. */
-  public static void write(HttpServletRequest request, HttpServletResponse response, OttlaException failure)
+  public static void write(HttpServletRequest request, HttpServletResponse response, OttlaException cause)
       throws IOException {
+    OttlaException failure = cause instanceof ExceedsBudgetException exceeds ? exceeds.forClient() : cause;
     write(request, response, ApiPath.isRegistry(request.getRequestURI()) ? ofRegistry(failure.code())
         : HttpError.of(failure.code(), ClientListener.of(request).dialect()), failure);
   }
