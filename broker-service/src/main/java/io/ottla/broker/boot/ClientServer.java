@@ -12,6 +12,7 @@ import io.ottla.common.config.Listener;
 import io.ottla.common.config.Mechanism;
 import io.ottla.common.http.Tls;
 import io.ottla.common.memory.MemoryBudget;
+import io.ottla.common.memory.SlowClients;
 import io.ottla.common.process.NodeThreads;
 import io.ottla.common.time.MonotonicClock;
 import io.ottla.common.tomcat.JsonErrorReportValve;
@@ -19,6 +20,7 @@ import io.ottla.common.tomcat.TomcatListener;
 import java.lang.management.ManagementFactory;
 import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.Future;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.ThreadFactory;
 import java.util.concurrent.TimeUnit;
@@ -51,6 +53,7 @@ final class ClientServer
   private final MemoryBudget memory;
   private final List<TomcatListener> ports = new CopyOnWriteArrayList<>();
   private volatile boolean running;
+  private volatile @Nullable Future<?> slowClientCheck;
 
   /**
    * @param listeners the client listeners; Spring Boot's server is bound to the first
@@ -112,6 +115,9 @@ final class ClientServer
   @Override
   public void start() {
     running = true;
+    MonotonicClock clock = MonotonicClock.system();
+    slowClientCheck = TIMER.scheduleWithFixedDelay(() -> memory.slowClients().check(clock.millis()),
+        SlowClients.CHECK_INTERVAL_MS, SlowClients.CHECK_INTERVAL_MS, TimeUnit.MILLISECONDS);
     LOG.info("event=client_limits heap={} memory_for_requests={} connections={} long_lived_requests={}",
         capacity.plan().heapBytes(), memory.limit(), capacity.connections(), capacity.longLivedRequests(memory));
   }
@@ -124,6 +130,10 @@ final class ClientServer
   @Override
   public void stop() {
     running = false;
+    Future<?> check = slowClientCheck;
+    if (check != null) {
+      check.cancel(false);
+    }
     ports.forEach(TomcatListener::stopAccepting);
     ports.forEach(port -> port.awaitConnectionsClosed(DRAIN_MS));
   }

@@ -11,6 +11,8 @@ import org.jspecify.annotations.Nullable;
  * that continues for an abandoned request. This class is thread-safe.
  */
 public final class HeldMemory implements AutoCloseable {
+  /** A stream that holds at most this much memory has no page of records. */
+  public static final int IDLE_STREAM_BYTES = 64 * 1024;
   /**
    * One read uses at most 1/PAGE_SHARE of the available memory, so that under memory pressure all readers get less data
    * before any reader is rejected.
@@ -22,14 +24,17 @@ public final class HeldMemory implements AutoCloseable {
 
   private final MemoryBudget budget;
   private final MemoryUse use;
+  /** The memory that this reservation leaves free for others. */
+  private final long headroom;
   private @Nullable String user;
   private long held;
   private long reserved;
   private long bytesSinceYield;
   private boolean closed;
 
-  HeldMemory(MemoryBudget budget, MemoryUse use) {
+  HeldMemory(MemoryBudget budget, MemoryUse use, long headroom) {
     this.budget = budget;
+    this.headroom = headroom;
     this.use = use;
   }
 
@@ -54,7 +59,11 @@ public final class HeldMemory implements AutoCloseable {
 
   /** Opens an empty reservation for the same use and user, which the caller must close. */
   public synchronized HeldMemory openAnother() {
-    return budget.open(use).chargeTo(user);
+    return new HeldMemory(budget, use, headroom).chargeTo(user);
+  }
+
+  public SlowClients slowClients() {
+    return budget.slowClients();
   }
 
   /** Keeps the current amount charged until an abandoned task ends, even if this reservation is closed before. */
@@ -111,7 +120,8 @@ public final class HeldMemory implements AutoCloseable {
       bytesSinceYield += Math.abs(wanted - held);
       shouldYield = bytesSinceYield >= YIELD_BYTES;
       bytesSinceYield = shouldYield ? 0 : bytesSinceYield;
-      granted = closed ? wanted <= held : budget.change(use, user, taken(held), taken(wanted));
+      granted = closed ? wanted <= held
+          : leavesHeadroom(wanted) && budget.change(use, user, taken(held), taken(wanted));
       held = granted && !closed ? wanted : held;
     }
     if (shouldYield) {
@@ -120,6 +130,16 @@ public final class HeldMemory implements AutoCloseable {
       Thread.yield();
     }
     return granted;
+  }
+
+  /** An idle stream needs no headroom. Neither does a very large batch, which could otherwise never be read. */
+  private boolean leavesHeadroom(long wanted) {
+    if (headroom == 0 || wanted <= Math.max(held, IDLE_STREAM_BYTES) || wanted > largest() / 4
+        || wanted <= available()) {
+      return true;
+    }
+    budget.countRefusal(use);
+    return false;
   }
 
   /** Returns the charge to the budget while this reservation holds {@code bytes}. */
@@ -158,8 +178,10 @@ public final class HeldMemory implements AutoCloseable {
   /** Returns how many bytes this request could hold right now. Other requests may take the memory first. */
   public synchronized long available() {
     long available = closed ? 0 : budget.available(use, taken(held), true);
-    return budget.dataFor(user == null || use != MemoryUse.READ ? available
-        : Math.min(available, budget.availableToReader(user, taken(held), true)));
+    if (user != null && use == MemoryUse.READ) {
+      available = Math.min(available, budget.availableToReader(user, taken(held), true));
+    }
+    return budget.dataFor(Math.max(0, available - headroom));
   }
 
   /** Returns how many of the wanted bytes to read at once; fewer if the available memory is low. */

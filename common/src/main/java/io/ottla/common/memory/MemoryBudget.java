@@ -62,6 +62,7 @@ public final class MemoryBudget {
   /** The bytes that the reads and the writes of each user hold. A user without any has no entry. */
   private final Map<String, Long> readsByUser = new HashMap<>();
   private final Map<String, Long> writesByUser = new HashMap<>();
+  private final SlowClients slowClients = new SlowClients(this);
 
   public MemoryBudget(long limit) {
     this(limit, 0);
@@ -85,7 +86,19 @@ public final class MemoryBudget {
 
   /** Opens an empty reservation, which the caller must close. */
   public HeldMemory open(MemoryUse use) {
-    return new HeldMemory(this, use);
+    return new HeldMemory(this, use, 0);
+  }
+
+  /**
+   * Opens the reservation of a stream of records, which the caller must close. Its pages leave memory free for other
+   * requests, because a stream can wait for memory, and any number of streams can need a page at the same time.
+   */
+  public HeldMemory openStream() {
+    return new HeldMemory(this, MemoryUse.READ, limit / SHARE);
+  }
+
+  public SlowClients slowClients() {
+    return slowClients;
   }
 
   /** Returns the total size of the budget, in bytes. */
@@ -119,6 +132,15 @@ public final class MemoryBudget {
   /** Returns how many times memory was denied to the given use. */
   public synchronized long refused(MemoryUse use) {
     return refused[use.ordinal()];
+  }
+
+  /** Returns how many times memory was denied to any use. */
+  public synchronized long refused() {
+    return Arrays.stream(refused).sum();
+  }
+
+  synchronized void countRefusal(MemoryUse use) {
+    refused[use.ordinal()]++;
   }
 
   /** Returns the size to which a reservation that currently holds {@code held} bytes can grow. */
@@ -192,7 +214,7 @@ public final class MemoryBudget {
     if (to <= from || (to <= available(use, from, to > SMALL_BYTES) && fitsUser(use, user, from, to))) {
       return true;
     }
-    refused[use.ordinal()]++;
+    countRefusal(use);
     if (use.indivisible) {
       retryReserve[use.ordinal()] = Math.min(to, largestHolding() / 4 * 3);
       retryReserveUntil[use.ordinal()] = nanoTime.getAsLong() + RETRY_RESERVE_NANOS;

@@ -1,5 +1,6 @@
 package io.ottla.common.tomcat;
 
+import io.ottla.common.memory.SlowClients;
 import jakarta.servlet.ServletRequest;
 import jakarta.servlet.ServletResponse;
 import jakarta.servlet.http.HttpServletRequest;
@@ -89,6 +90,12 @@ public final class AnyHostProtocol extends Http11NioProtocol {
     public boolean getAsBoolean() {
       return socket != null && !socket.isClosed();
     }
+  }
+
+  /** Returns the request's connection, for {@link SlowClients#watch}. */
+  public static SlowClients.Connection connection(ServletRequest request) {
+    return new ClientSocket(
+        request.getAttribute(CONNECTION) instanceof AnyHostProcessor connection ? connection.socket() : null);
   }
 
   /** Exempts the request's connection from {@link TomcatListener#limitUnauthenticated}. */

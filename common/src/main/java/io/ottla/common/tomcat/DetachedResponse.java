@@ -1,13 +1,16 @@
 package io.ottla.common.tomcat;
 
+import io.ottla.common.memory.HeldMemory;
 import jakarta.servlet.http.HttpServletRequest;
 import jakarta.servlet.http.HttpServletResponse;
 import jakarta.servlet.http.WebConnection;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.net.StandardSocketOptions;
+import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.util.Map;
+import java.util.Objects;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 import org.apache.coyote.http11.upgrade.InternalHttpUpgradeHandler;
@@ -38,6 +41,7 @@ public final class DetachedResponse extends OutputStream {
   private final boolean chunked;
   private final int writeTimeoutMs;
   private final CountDownLatch released = new CountDownLatch(1);
+  private volatile @Nullable StreamSocket output;
   private volatile boolean clientGone;
   private volatile long bytesWritten;
 
@@ -48,8 +52,13 @@ public final class DetachedResponse extends OutputStream {
     this.writeTimeoutMs = writeTimeoutMs;
   }
 
-  /** Sends the response headers and takes over the connection. The request's handler must then return. */
-  public void detach(HttpServletRequest request, HttpServletResponse response) throws IOException {
+  /**
+   * Sends the response headers and takes over the connection. The request's handler must then return.
+   *
+   * @param memory the stream's reservation
+   */
+  public void detach(HttpServletRequest request, HttpServletResponse response, HeldMemory memory) throws IOException {
+    output = new StreamSocket(socket, memory);
     response.setHeader("Connection", "close");
     if (chunked) {
       response.setTrailerFields(Map::of); // makes Tomcat announce chunks although the connection will close
@@ -69,6 +78,25 @@ public final class DetachedResponse extends OutputStream {
   /** Returns the size of the body so far, without the chunk framing. Thread-safe. */
   public long bytesWritten() {
     return bytesWritten;
+  }
+
+  /**
+   * Returns whether the socket is full, and the stream may not wait with the memory that it holds. The writer should
+   * then finish its event, release its records, and call {@link #awaitClient}. Until then, a flush has no effect.
+   */
+  public boolean isCongested() {
+    StreamSocket current = output;
+    return current != null && current.isCongested();
+  }
+
+  /** Waits until the socket has accepted all bytes that were written. */
+  public void awaitClient() throws IOException {
+    try {
+      awaitRelease().awaitClient();
+    } catch (IOException e) {
+      clientGone = true;
+      throw e;
+    }
   }
 
   @Override
@@ -97,9 +125,8 @@ public final class DetachedResponse extends OutputStream {
   }
 
   private void send(byte[] bytes, int from, int length) throws IOException {
-    awaitRelease();
     try {
-      socket.write(true, bytes, from, length);
+      awaitRelease().write(ByteBuffer.wrap(bytes, from, length));
     } catch (IOException e) {
       clientGone = true;
       throw e;
@@ -108,9 +135,8 @@ public final class DetachedResponse extends OutputStream {
 
   @Override
   public void flush() throws IOException {
-    awaitRelease();
     try {
-      socket.flush(true);
+      awaitRelease().flush();
     } catch (IOException e) {
       clientGone = true;
       throw e;
@@ -118,11 +144,11 @@ public final class DetachedResponse extends OutputStream {
   }
 
   /** Waits until Tomcat has finished with the request. If the connection fails first, Tomcat closes the socket. */
-  private void awaitRelease() throws IOException {
+  private StreamSocket awaitRelease() throws IOException {
     try {
       while (!isClientGone()) {
         if (released.await(ATTACH_CHECK_MS, TimeUnit.MILLISECONDS)) {
-          return;
+          return Objects.requireNonNull(output);
         }
       }
     } catch (InterruptedException e) {
@@ -138,10 +164,14 @@ public final class DetachedResponse extends OutputStream {
       if (chunked) {
         send(LAST_CHUNK);
       }
-      flush();
+      awaitClient();
     } catch (IOException e) {
       // The client is gone.
     } finally {
+      StreamSocket current = output;
+      if (current != null) {
+        current.release();
+      }
       socket.getLock().lock();
       try {
         socket.close();

@@ -36,7 +36,8 @@ public final class AdmissionFilter extends HttpFilter {
   protected void doFilter(HttpServletRequest request, HttpServletResponse response, FilterChain chain)
       throws IOException, ServletException {
     Permit permit = (Permit) request.getAttribute(AnyHostProtocol.PERMIT);
-    try (HeldMemory memory = budget.open(use(request))) {
+    try (HeldMemory memory = budget.open(use(request));
+        var _ = budget.slowClients().watch(AnyHostProtocol.connection(request), memory::bytes)) {
       request.setAttribute(MEMORY, memory);
       OttlaException rejection = admit(request, permit, memory);
       if (rejection == null) {

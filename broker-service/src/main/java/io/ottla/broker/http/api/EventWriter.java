@@ -63,6 +63,18 @@ public abstract class EventWriter {
     }
   }
 
+  public final boolean isCongested() {
+    return body.isCongested();
+  }
+
+  public final void awaitClient() {
+    try {
+      body.awaitClient();
+    } catch (IOException e) {
+      throw new UncheckedIOException(e);
+    }
+  }
+
   public final long bytesWritten() {
     return body.bytesWritten();
   }

@@ -3,6 +3,7 @@ package io.ottla.broker.http.api;
 import io.ottla.broker.admission.UserLimits.Connection;
 import io.ottla.broker.security.ClientTransport;
 import io.ottla.broker.security.RequestContext;
+import io.ottla.common.memory.HeldMemory;
 import io.ottla.common.tomcat.DetachedResponse;
 import jakarta.servlet.http.HttpServletRequest;
 import jakarta.servlet.http.HttpServletResponse;
@@ -39,8 +40,8 @@ public final class StreamedResponse implements ClientTransport {
   }
 
   /** Passes the connection to the stream's running thread. If this fails, that thread finds the connection closed. */
-  public void detach(HttpServletRequest request, HttpServletResponse response) throws IOException {
-    body.detach(request, response);
+  public void detach(HttpServletRequest request, HttpServletResponse response, HeldMemory memory) throws IOException {
+    body.detach(request, response, memory);
   }
 
   /** Adds bytes that {@link #responseBytes} reports in addition to the body. */

@@ -113,7 +113,7 @@ public final class EventsController {
         stream.close();
       });
       started = true;
-      body.detach(request, response);
+      body.detach(request, response, memory);
     } finally {
       if (!started) {
         release.run();

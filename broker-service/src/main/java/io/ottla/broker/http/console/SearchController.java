@@ -155,7 +155,7 @@ public final class SearchController {
           ErrorResponseWriter.detached(request)),
           () -> searches.release(caller));
       release = () -> {};
-      body.detach(request, response);
+      body.detach(request, response, session.memory());
     } finally {
       release.run();
     }

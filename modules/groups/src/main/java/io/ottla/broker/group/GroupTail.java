@@ -8,6 +8,7 @@ import io.ottla.broker.records.RecordGateway;
 import io.ottla.broker.records.fetch.PartitionRecords;
 import io.ottla.broker.records.tail.TailEvents;
 import io.ottla.broker.records.tail.TailFilter;
+import io.ottla.broker.records.tail.TailOptions;
 import io.ottla.broker.records.tail.TailOutput;
 import io.ottla.broker.records.tail.TailSession;
 import io.ottla.broker.records.tail.Tails;
@@ -61,8 +62,20 @@ public final class GroupTail {
   private final ConsumerSettings settings;
   /** With {@code follow=false}, the end of each partition that existed when the tail started. */
   private final Map<TopicIdPartition, Long> ends = new HashMap<>();
+  private final WrittenOffsets written = new WrittenOffsets();
   private long recordsLeft;
   private boolean reachedEnds;
+
+  /** Consecutive records of one partition in a page. */
+  private record EncodedPart(TopicIdPartition id, PartitionRecords stored, TailEvents.Records events) {
+    int count() {
+      return events.encodable();
+    }
+
+    long offset(int index) {
+      return stored.records().offset(index);
+    }
+  }
 
   /**
    * @param format the record format, which is stored with the member
@@ -130,6 +143,9 @@ public final class GroupTail {
     while (recordsLeft > 0 && !reachedEnds) {
       session.refresh();
       session.keepAlive();
+      if (session.isCongested()) {
+        withHeartbeats(session::awaitClient);
+      }
       try {
         findEnds();
         boolean found = poll(output, filter);
@@ -177,50 +193,90 @@ public final class GroupTail {
           poll.select(tested);
         }
       }
-      List<TailEvents.Records> page = encode(poll.deliverable(), output);
-      int count = page.stream().mapToInt(TailEvents.Records::encodable).sum();
-      if (count == 0 && !page.isEmpty()) {
-        throw page.getFirst().problem();
+      List<EncodedPart> page = deliver(poll, output);
+      boolean found = !page.isEmpty() || scanned;
+      if (found) { // a scan also waits for the quota
+        withHeartbeats(() -> send(page));
+        if (session.isCongested()) {
+          return true; // without a confirmation, nothing is committed, and the next poll returns the same records
+        }
       }
-      if (!poll.deliver(count)) {
-        output.repeatPage();
-        page = encode(poll.deliverable(), output);
-      }
-      int sent = page.isEmpty() && !scanned ? 0 : send(page); // a scan also waits for the quota
       session.flush();
-      recordsLeft -= sent;
+      recordsLeft -= count(page);
       poll.confirmAndWait();
-      return sent > 0 || scanned;
+      page.stream().filter(part -> part.count() > 0)
+          .forEach(part -> written.confirm(part.id(), part.offset(part.count() - 1)));
+      return found;
     } finally {
       output.endPage();
     }
   }
 
-  /**
-   * Writes a page and returns its record count. A slow client or a quota can stretch the write beyond the group's
-   * session timeout. Without heartbeats, the coordinator would fence the member and deliver the same page again.
-   */
-  private int send(List<TailEvents.Records> page) {
-    CompletableFuture<Object> written = new CompletableFuture<>();
-    NodeThreads.startVirtual("ottla-tail-heartbeat", () -> sendHeartbeatsUntil(written));
-    try {
-      session.awaitQuota();
-      int sent = 0;
-      for (TailEvents.Records part : page) {
-        for (int index = 0; index < part.encodable(); index++, sent++) {
-          part.send(index, null);
+  /** Encodes the poll's records, and returns those that the coordinator lets the tail send. */
+  private static List<EncodedPart> deliver(ConsumerPoll poll, TailOutput output) {
+    List<EncodedPart> page = encode(poll.deliverable(), output);
+    int count = count(page);
+    if (count == 0 && !page.isEmpty()) {
+      throw page.getFirst().events().problem();
+    }
+    if (poll.deliver(count)) {
+      return page;
+    }
+    output.repeatPage();
+    return encode(poll.deliverable(), output);
+  }
+
+  private static int count(List<EncodedPart> page) {
+    return page.stream().mapToInt(EncodedPart::count).sum();
+  }
+
+  /** Writes the records of a page that the client has not received yet, or stops early if the tail drops the page. */
+  private void send(List<EncodedPart> page) {
+    session.awaitQuota();
+    Map<TopicIdPartition, WrittenOffsets.Range> ranges = new HashMap<>();
+    for (EncodedPart part : page) {
+      WrittenOffsets.Range range = ranges.computeIfAbsent(part.id(), id -> written.begin(id, part.offset(0)));
+      for (int index = 0; index < part.count(); index++) {
+        if (range.add(part.offset(index))) {
+          part.events().send(index, null);
+          if (dropsPage()) {
+            return;
+          }
         }
       }
-      session.flush();
-      return sent;
+    }
+    session.flush();
+    var _ = dropsPage();
+  }
+
+  /**
+   * Returns whether the tail drops its page because the connection is congested. A tail with a record limit waits
+   * instead: its next poll could return other records, and it would end without confirming the written ones.
+   */
+  private boolean dropsPage() {
+    if (session.options().maxRecords() != TailOptions.UNLIMITED) {
+      session.awaitClient();
+    }
+    return session.isCongested();
+  }
+
+  /**
+   * Runs a write, which a slow client or a quota can stretch beyond the group's session timeout. Without heartbeats,
+   * the coordinator would fence the member and deliver the same page again.
+   */
+  private void withHeartbeats(Runnable write) {
+    CompletableFuture<Object> ended = new CompletableFuture<>();
+    NodeThreads.startVirtual("ottla-tail-heartbeat", () -> sendHeartbeatsUntil(ended));
+    try {
+      write.run();
     } finally {
-      written.complete(true);
+      ended.complete(true);
     }
   }
 
   /** Runs on its own thread, and therefore uses only the group gateway. */
-  private void sendHeartbeatsUntil(CompletableFuture<Object> written) {
-    while (!Futures.await(written, HEARTBEAT_MS)) {
+  private void sendHeartbeatsUntil(CompletableFuture<Object> ended) {
+    while (!Futures.await(ended, HEARTBEAT_MS)) {
       try {
         groups.call(new GroupCall.DescribeMember(group, member));
       } catch (RuntimeException e) {
@@ -237,13 +293,14 @@ public final class GroupTail {
   }
 
   /** Encodes the records up to the first one that the client's format cannot represent, or that exceeds the page. */
-  private static List<TailEvents.Records> encode(List<TopicRecords> topics, TailEvents events) {
-    List<TailEvents.Records> page = new ArrayList<>();
+  private static List<EncodedPart> encode(List<TopicRecords> topics, TailEvents events) {
+    List<EncodedPart> page = new ArrayList<>();
     for (TopicRecords topic : topics) {
       for (PartitionRecords part : topic.parts()) {
         if (!part.records().isEmpty()) {
-          page.add(events.encode(topic.topic(), part));
-          if (page.getLast().encodable() < part.records().size()) {
+          page.add(new EncodedPart(new TopicIdPartition(topic.topicId(), part.partition()), part,
+              events.encode(topic.topic(), part)));
+          if (page.getLast().count() < part.records().size()) {
             return page;
           }
         }

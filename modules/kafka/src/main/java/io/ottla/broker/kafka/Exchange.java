@@ -214,6 +214,11 @@ final class Exchange implements KafkaSession, ClientTransport, AutoCloseable {
     };
   }
 
+  /** Returns the memory of the request and its response. Thread-safe. */
+  long heldBytes() {
+    return handlerMemory.bytes() + received.memory().bytes();
+  }
+
   /** Ends the handler's wait, because the connection is closing. Thread-safe. */
   void disconnect() {
     disconnected.complete(null);

@@ -3,6 +3,7 @@ package io.ottla.broker.kafka;
 import io.ottla.common.memory.HeldMemory;
 import io.ottla.common.memory.MemoryBudget;
 import io.ottla.common.memory.MemoryUse;
+import io.ottla.common.memory.SlowClients;
 import java.io.IOException;
 import java.util.Objects;
 import java.util.Set;
@@ -85,6 +86,11 @@ final class FrameMemory {
       this.share = share;
       this.held = held;
       this.frameBytes = frameBytes;
+    }
+
+    /** Returns the reserved bytes. Thread-safe. */
+    long bytes() {
+      return held.bytes();
     }
 
     long decodingAllowance() {
@@ -256,12 +262,13 @@ final class FrameMemory {
     return budget.open(key == ApiKeys.PRODUCE ? MemoryUse.PRODUCE : MemoryUse.READ);
   }
 
+  SlowClients slowClients() {
+    return budget.slowClients();
+  }
+
   /** Returns whether a request of any protocol has lacked memory since the previous call. */
   synchronized boolean pollScarcity() {
-    long refused = 0;
-    for (MemoryUse use : MemoryUse.values()) {
-      refused += budget.refused(use);
-    }
+    long refused = budget.refused();
     boolean scarce = waiting.get() > 0 || refused != refusedBefore;
     refusedBefore = refused;
     return scarce;

@@ -3,6 +3,7 @@ package io.ottla.broker.kafka;
 import io.ottla.broker.security.Authentication;
 import io.ottla.broker.security.Credentials;
 import io.ottla.common.http.Tls;
+import io.ottla.common.memory.SlowClients;
 import java.io.EOFException;
 import java.io.IOException;
 import java.io.OutputStream;
@@ -22,7 +23,7 @@ import org.jspecify.annotations.Nullable;
  * end a connection by closing its socket. They never interrupt it, because an interrupt would close the log file that a
  * handler is reading. Thread-safe.
  */
-final class KafkaConnection {
+final class KafkaConnection implements SlowClients.Connection {
   static final ThreadFactory THREADS =
       Thread.ofVirtual().name("kafka-connection").inheritInheritableThreadLocals(false).factory();
   static final long HANDSHAKE_TIMEOUT_MS = 10_000;
@@ -111,6 +112,12 @@ final class KafkaConnection {
     FrameWriter out = new FrameWriter(stream.getOutputStream(), writing);
     ResponseQueue queue = new ResponseQueue(out, task -> THREADS.newThread(task).start(), this::close, this::completed);
     responses = queue;
+    try (var _ = services.memory().slowClients().watch(this, queue::heldBytes)) {
+      readRequests(stream, input, in, out, queue);
+    }
+  }
+
+  private void readRequests(Socket stream, ReadAheadInput input, FrameReader in, FrameWriter out, ResponseQueue queue) {
     RequestReader requests =
         new RequestReader(services, client, new RequestReader.Channel(in, out, queue, this::pause, input));
     try (input) {
@@ -196,8 +203,8 @@ final class KafkaConnection {
       close(CloseReason.CREDENTIALS_INVALID.because("the credentials have expired or were revoked"));
     } else if (reading.isStalled(nowMs, memoryIsScarce)) {
       close(CloseReason.TOO_SLOW.because("the client did not send the rest of a request in time"));
-    } else if (writing.isStalled(nowMs, memoryIsScarce)) {
-      close(CloseReason.TOO_SLOW.because("the client did not read a response in time"));
+    } else if (writing.isStalled(nowMs, false)) {
+      abort();
     } else if (requestsInProgress.get() == 0) {
       state.onIdleCheck();
       if (nowMs - lastActiveMs > maxIdleMs()) {
@@ -216,6 +223,21 @@ final class KafkaConnection {
     }
     return state.hasLibraryName() ? services.maxIdleMs()
         : Math.min(services.maxIdleMs(), Math.max(services.producerExpiryMs() / 2, MIN_IDLE_MS));
+  }
+
+  @Override
+  public boolean isWriting() {
+    return writing.isActive();
+  }
+
+  @Override
+  public long progress() {
+    return writing.progressMs();
+  }
+
+  @Override
+  public void abort() {
+    close(CloseReason.TOO_SLOW.because("the client did not read a response in time"));
   }
 
   boolean isAuthenticated() {

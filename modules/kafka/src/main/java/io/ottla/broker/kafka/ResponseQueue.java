@@ -88,6 +88,16 @@ final class ResponseQueue {
     }
   }
 
+  /** Returns the memory of the requests in progress and of their responses. Does not block. */
+  long heldBytes() {
+    lock.lock();
+    try {
+      return exchanges.stream().mapToLong(Exchange::heldBytes).sum();
+    } finally {
+      lock.unlock();
+    }
+  }
+
   /** Makes {@link #awaitCapacity} throw. Does not block. */
   void abort() {
     lock.lock();

@@ -3,8 +3,9 @@ package io.ottla.broker.kafka;
 import io.ottla.common.time.MonotonicClock;
 
 /**
- * Enforces a minimum data rate on the frame that is being received or sent. A frame holds memory until it is complete,
- * so the rate applies only while other requests lack memory. At other times, any progress is enough. Thread-safe.
+ * Tracks the progress of the frame that is being received or sent. A frame that is being received holds memory until it
+ * is complete, so a minimum data rate applies to it while other requests lack memory. At other times, any progress is
+ * enough. Thread-safe.
  */
 final class Transfer {
   /** How far a transfer may fall behind the minimum rate. */
@@ -36,6 +37,15 @@ final class Transfer {
 
   synchronized void finish() {
     active = false;
+  }
+
+  synchronized boolean isActive() {
+    return active;
+  }
+
+  /** Returns the time of the last progress. */
+  synchronized long progressMs() {
+    return progressMs;
   }
 
   synchronized boolean isStalled(long nowMs, boolean memoryIsScarce) {

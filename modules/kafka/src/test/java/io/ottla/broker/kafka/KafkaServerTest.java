@@ -15,6 +15,9 @@ import io.ottla.broker.security.quota.Quotas;
 import io.ottla.common.config.ConfigException;
 import io.ottla.common.error.ErrorCode;
 import io.ottla.common.error.OttlaException;
+import io.ottla.common.memory.HeldMemory;
+import io.ottla.common.memory.MemoryUse;
+import io.ottla.common.memory.SlowClients;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
@@ -396,6 +399,24 @@ class KafkaServerTest {
         server.advance(KafkaConnection.WRITE_TIMEOUT_MS + 1);
       }
       assertThat(server.closed(CloseReason.IDLE)).isZero();
+    }
+  }
+
+  @Test
+  void aClientThatDoesNotReadALargeResponseIsDisconnectedWhenMemoryIsScarce() throws Exception {
+    try (TestClient client = server.connect(); HeldMemory others = server.memory.open(MemoryUse.READ)) {
+      client.send(new FetchRequestData(), 12);
+      var call = handlers.next();
+      call.call().memory().hold(50 << 20);
+      call.response().complete(fetched(Collections.nCopies(50, ByteBuffer.allocate(1 << 20))));
+      assertThat(client.isClosedByServer()).as("the response has started").isFalse();
+      server.memory.slowClients().check(0);
+      server.memory.slowClients().check(SlowClients.STALL_MS);
+      assertThat(server.closed(CloseReason.TOO_SLOW)).isZero();
+
+      others.hold(others.available());
+      server.memory.slowClients().check(2 * SlowClients.STALL_MS);
+      assertThat(server.closed(CloseReason.TOO_SLOW)).isOne();
     }
   }
 

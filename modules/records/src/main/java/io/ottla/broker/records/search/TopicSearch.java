@@ -150,20 +150,21 @@ public final class TopicSearch {
     }
   }
 
-  /** Sends the buffered hits if there are enough, and returns whether the search has time left. */
+  /** Sends the buffered hits if there are enough, and returns whether the search may continue with its page. */
   private boolean proceed() {
     if (session.unflushedBytes() < FLUSH_BYTES) {
-      return true;
+      return !session.isCongested();
     }
     session.flush();
     session.check();
-    return session.nowMs() < deadlineMs;
+    return !session.isCongested() && session.nowMs() < deadlineMs;
   }
 
   /** Returns the next page, or null if no partition can be read at present. */
   private @Nullable TopicReadResult read() {
     try {
       locate();
+      session.awaitClient();
       SearchScan.Read next = scan.nextRead();
       List<ReadPosition> positions = next.positions();
       Set<Integer> unread = new HashSet<>(scan.unreadable());

@@ -9,9 +9,20 @@ import org.jspecify.annotations.Nullable;
 /**
  * A decorator that applies the user's quota and the tail's checks between the records of a page. A slow client or a low
  * quota can stretch one page over minutes.
+ *
+ * @param mayDropPage whether a congested connection ends the page with {@link PageDropped}
  */
-record PacedEvents(TailEvents events, TailSession session) implements TailEvents {
+record PacedEvents(TailEvents events, TailSession session, boolean mayDropPage) implements TailEvents {
   private static final int STEP_BYTES = 32 * 1024;
+
+  /** Ends a page after a complete record. The tail reads the other records again. */
+  static final class PageDropped extends RuntimeException {
+    private static final long serialVersionUID = 1L;
+
+    PageDropped() {
+      super(null, null, false, false);
+    }
+  }
 
   @Override
   public Records encode(String topic, PartitionRecords part) {
@@ -38,6 +49,10 @@ record PacedEvents(TailEvents events, TailSession session) implements TailEvents
           session.awaitQuota();
         }
         records.send(index, id);
+        if (mayDropPage && session.isCongested()) {
+          throw new PageDropped();
+        }
+        session.awaitClient();
       }
     };
   }

@@ -20,6 +20,15 @@ public interface TailConnection {
 
   void flush();
 
+  /**
+   * Returns whether the client is slow, and the tail may not wait for it with a page of records. Until the tail calls
+   * {@link #awaitClient}, its events are only buffered, even by {@link #flush}.
+   */
+  boolean isCongested();
+
+  /** Waits until the connection has accepted all events. */
+  void awaitClient();
+
   long bytesWritten();
 
   /** Returns the number of record events so far. */

@@ -256,6 +256,21 @@ public final class TailSession {
     }
   }
 
+  /** Returns whether the tail should drop its page, because the client is slow. See {@link #awaitClient}. */
+  public boolean isCongested() {
+    return output().isCongested();
+  }
+
+  /**
+   * Waits for the client if the connection is congested. A tail that still holds a page during this wait can lose its
+   * connection when memory is scarce.
+   */
+  public void awaitClient() {
+    if (isCongested()) {
+      output().awaitClient();
+    }
+  }
+
   private void report() {
     tails.metrics().sent(output().recordsWritten() - reportedRecords, output().bytesWritten() - reportedBytes);
     reportedRecords = output().recordsWritten();

@@ -4,7 +4,6 @@ import io.ottla.broker.runtime.BrokerView;
 import io.ottla.broker.runtime.Futures;
 import io.ottla.common.memory.HeldMemory;
 import io.ottla.common.memory.MemoryBudget;
-import io.ottla.common.memory.MemoryUse;
 import io.ottla.common.process.NodeThreads;
 import io.ottla.common.time.MonotonicClock;
 import java.util.List;
@@ -38,7 +37,7 @@ public final class Tails {
     /** The tail has sent everything that the client requested. */
     COMPLETED,
     CLIENT_CLOSED,
-    /** The client has read nothing for the write timeout. */
+    /** The client has read nothing for the write timeout, or for a shorter time while memory was scarce. */
     STALLED,
     MAX_AGE,
     SHUTDOWN,
@@ -59,7 +58,7 @@ public final class Tails {
    * @throws io.ottla.common.error.OttlaException UNKNOWN_TOPIC
    */
   public TailSession session(List<String> topics, TailOptions options, AuthorizedTail access) {
-    HeldMemory held = memory.open(MemoryUse.READ).chargeTo(access.context().caller().limitedPrincipal());
+    HeldMemory held = memory.openStream().chargeTo(access.context().caller().limitedPrincipal());
     return new TailSession(this, topics, options, access, held, clock.millis() + maxAgeMs);
   }
 

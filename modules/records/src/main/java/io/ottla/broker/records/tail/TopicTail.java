@@ -22,10 +22,13 @@ import org.jspecify.annotations.Nullable;
 /**
  * The read loop of a partition's or a topic's tail. It reads a page from the leaders, passes it to the
  * {@link TailCursor}, and waits at the leaders for more. It reads the next page only when the client has taken the
- * previous one, which is the backpressure on a slow client. Not thread-safe.
+ * previous one, which is the backpressure on a slow client. If the connection is congested, the loop drops the rest of
+ * the page and reads it again later. Not thread-safe.
  */
 public final class TopicTail {
   private static final int PAGE_BYTES = 768 * 1024;
+  /** The size of the page that follows a dropped one. Each complete page doubles it. */
+  private static final int SLOW_PAGE_BYTES = 64 * 1024;
   /** The limit on a page's heap, which leaves space within 1 MiB for the tail's own objects and buffers. */
   public static final int PAGE_HEAP_BYTES = 896 * 1024;
   /** The duration of one wait at a leader. A leader change ends the wait earlier. */
@@ -41,6 +44,7 @@ public final class TopicTail {
   private final boolean wholeTopic;
   private final TailCursor cursor;
   private final TailWaits waits;
+  private int pageBytes = PAGE_BYTES;
 
   /** @param wholeTopic whether the tail also reads the partitions that are added later */
   public TopicTail(TailSession session, List<ReadPosition> start, boolean wholeTopic) {
@@ -93,7 +97,7 @@ public final class TopicTail {
    */
   public void start(TailOutput output, @Nullable TailFilter filter) {
     session.start(wholeTopic ? Tails.Kind.TOPIC : Tails.Kind.PARTITION, output,
-        () -> run(new PacedEvents(output, session), filter), waits::clear);
+        () -> run(output, filter), waits::clear);
   }
 
   private void run(TailEvents events, @Nullable TailFilter filter) {
@@ -112,6 +116,7 @@ public final class TopicTail {
         return;
       }
       session.holdIdleMemory(cursor.partitions());
+      session.awaitClient();
       if (!round.advanced() || !known.equals(session.topics())) {
         waits.clear(); // a long poll may be waiting at a former leader
       }
@@ -151,7 +156,8 @@ public final class TopicTail {
     TopicReadResult result;
     List<TailEvents.Skipped> skipped = new ArrayList<>();
     try {
-      result = filter == null ? records.readNow(command(session, positions, cursor.recordsLeft()), session.memory())
+      result = filter == null
+          ? records.readNow(command(session, positions, cursor.recordsLeft(), pageBytes), session.memory())
           : scan(positions, filter, skipped);
       result.unlessCorrupt();
     } catch (OttlaException e) {
@@ -163,14 +169,21 @@ public final class TopicTail {
     session.check();
     skipped.forEach(events::skipped);
     try {
-      return new Round(cursor.deliver(result, events), result.unavailable(), null);
+      // A second read of the page would report its skipped records again.
+      boolean advanced = cursor.deliver(result, new PacedEvents(events, session, skipped.isEmpty()));
+      pageBytes = Math.min(PAGE_BYTES, 2 * pageBytes);
+      return new Round(advanced, result.unavailable(), null);
+    } catch (PacedEvents.PageDropped e) {
+      pageBytes = SLOW_PAGE_BYTES;
+      cursor.advance(events);
+      return new Round(true, result.unavailable(), null);
     } catch (TailCursor.Deferred e) {
       return new Round(false, List.of(), e.reason());
     }
   }
 
   private TopicReadResult scan(List<ReadPosition> positions, TailFilter filter, List<TailEvents.Skipped> skipped) {
-    int bytes = (int) Math.min(PAGE_BYTES, session.access().burstBytes());
+    int bytes = (int) Math.min(pageBytes, session.access().burstBytes());
     TopicReadResult read = records.readNow(command(session, positions, Integer.MAX_VALUE, bytes), session.memory());
     return filter.apply(topic, read, cursor.recordsLeft(), session.memory(), skipped::add);
   }

@@ -175,7 +175,7 @@ public final class TailRequests implements TailOpener {
           tail.ids(), ErrorResponseWriter.detached(request),
           decodings.forReader(context.caller(), query.decode()), session), filter);
       release = () -> {};
-      body.detach(request, response);
+      body.detach(request, response, session.memory());
     } finally {
       release.run();
     }
