@@ -44,6 +44,7 @@ class OpenKafkaMigrationIT {
   final ClusterHarness cluster = ClusterHarness.combined(1).withKafka().with("min.insync.replicas", "1")
       .with("authentication.mechanisms", "basic").with("allow.anonymous", "true").with("authorizer", "acl")
       .with("super.users", "User:admin").with(SETTING, "true");
+  private final MirrorApi mirrors = new MirrorApi(cluster, NAME);
   @TempDir
   private Path home = Path.of(".");
 
@@ -62,7 +63,7 @@ class OpenKafkaMigrationIT {
           .createAcls(List.of(new AclBinding(new ResourcePattern(ResourceType.TOPIC, "payments", PatternType.LITERAL),
               new AccessControlEntry("User:billing", "*", AclOperation.ALL, AclPermissionType.ALLOW))))
           .all());
-      MigrationGuideIT.prepare(guide, home, KAFKA, new MirrorApi(cluster, NAME), NAME);
+      MigrationGuideIT.prepare(guide, home, KAFKA, mirrors, NAME);
 
       guide.nextIn(SECTION);
       work(inKafka, 1);
