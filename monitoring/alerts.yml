@@ -9,7 +9,7 @@ groups:
         for: 30s
         labels: {severity: page}
         annotations:
-          summary: The cluster has no active controller, so topics, settings and leaders cannot change. After `broker.session.timeout.ms`, consumer groups, queues, reads from `latest` and writes with `acks=1` or `acks=0` also fail. Writes with `acks=all` and reads of existing records continue while a partition's in-sync replicas are running.
+          summary: The cluster has no active controller, so topics, settings and leaders cannot change. After `broker.session.timeout.ms`, the polls of consumer groups, reads from `latest` and writes with `acks=1` or `acks=0` also fail. Writes with `acks=all` and reads of existing records continue while a partition's in-sync replicas are running.
           remedy: Run `ottla quorum status` and start the controllers that are down. A majority must be running. If a controller reports corrupt files, see [Recovery](recovery.md).
       - alert: QuorumMarginGone
         expr: >-
