@@ -28,7 +28,7 @@ import org.junit.jupiter.params.provider.EnumSource;
 /** The cluster simulator with a controller whose disk returns to an earlier state. */
 @ExtendWith(QuietLogs.class)
 final class RestoredControllerSimulationTest {
-  private static final DetectingSeeds DETECTING_SEEDS = new DetectingSeeds("controller-restore", 500);
+  private static final DetectingSeeds DETECTING_SEEDS = new DetectingSeeds("controller-restore", 2_000);
 
   enum Bug {
     NONE,
