@@ -119,6 +119,15 @@ tests:
       - expr: count by (cluster) (ALERTS{alertname="ReplicaAlarm",alertstate="firing"})
         eval_time: 15m
         exp_samples: [{labels: '{cluster="ill"}', value: 1}]
+  - name: ReplicaDiverged
+    interval: 1m
+    input_series:
+      - {series: 'ottla_replicas{cluster="ill",instance="1",state="diverged"}', values: '0x9 1x50'}
+      - {series: 'ottla_replicas{cluster="well",instance="1",state="diverged"}', values: '0x14 1 0x45'}
+    promql_expr_test:
+      - expr: count by (cluster) (ALERTS{alertname="ReplicaDiverged",alertstate="firing"})
+        eval_time: 15m
+        exp_samples: [{labels: '{cluster="ill"}', value: 1}]
   - name: IsrChurn
     interval: 1m
     input_series:

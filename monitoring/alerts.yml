@@ -80,6 +80,13 @@ groups:
         annotations:
           summary: A replica has lost committed records.
           remedy: Preserve the disk. Search the broker's log for `event=alarm` to find the cause. Compare the replicas with `ottla partitions describe TOPIC --digests`.
+      - alert: ReplicaDiverged
+        expr: sum by (cluster, instance) (ottla_replicas{state="diverged"}) > 0
+        for: 1m
+        labels: {severity: page}
+        annotations:
+          summary: A replica has committed records that its leader lacks, and has stopped replicating.
+          remedy: Run `ottla status` to find the partitions. Reassign them without this broker, and then with it. The broker keeps each old log as a `.stray` directory.
       - alert: IsrChurn
         expr: sum by (cluster, instance) (rate(ottla_isr_changes_total{kind="shrink"}[10m])) > 0.05
         for: 15m

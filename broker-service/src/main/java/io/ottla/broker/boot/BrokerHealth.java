@@ -52,6 +52,10 @@ final class BrokerHealth {
     source.degradedReason().ifPresent(reason -> health.withDetail("degraded", reason));
     source.addressProblem().ifPresent(problem -> health.withDetail("addressProblem", problem));
     source.levelProblem().ifPresent(problem -> health.withDetail("levelProblem", problem));
+    List<String> diverged = source.divergedReplicas();
+    if (!diverged.isEmpty()) {
+      health.withDetail("divergedReplicas", diverged);
+    }
     return faults ? health.withDetail("faults", "ENABLED").build() : health.build();
   }
 
@@ -72,7 +76,8 @@ final class BrokerHealth {
   Health replicas() {
     BrokerStatus now = source.status();
     Status status = !isCaughtUp() ? CATCHING_UP
-        : now.replicasNeverInSync() + now.replicasOffline() > 0 ? DEGRADED : Status.UP;
+        : now.replicasNeverInSync() + now.replicasOffline() + source.divergedReplicas().size() > 0 ? DEGRADED
+            : Status.UP;
     Health.Builder health = Health.status(status).withDetail("replicas", now.replicas())
         .withDetail("leaders", now.leaders())
         .withDetail("neverInSync", now.replicasNeverInSync()).withDetail("offline", now.replicasOffline());

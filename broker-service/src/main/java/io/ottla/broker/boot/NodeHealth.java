@@ -66,6 +66,12 @@ final class NodeHealth implements HealthSource {
   }
 
   @Override
+  public List<String> divergedReplicas() {
+    ReplicaManager manager = services.replicas();
+    return manager == null ? List.of() : manager.divergedReplicas();
+  }
+
+  @Override
   public void refreshKeptLogs() {
     ReplicaManager manager = services.replicas();
     if (manager != null) {

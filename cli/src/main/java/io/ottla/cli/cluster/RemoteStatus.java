@@ -4,10 +4,12 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.ottla.cli.client.ClusterClient;
+import io.ottla.cli.client.DivergedReplicas;
 import io.ottla.cli.client.HttpTransport;
 import io.ottla.cli.client.HttpTransport.Call;
 import io.ottla.cli.client.HttpTransport.Result;
 import io.ottla.cli.client.Maintenance;
+import io.ottla.cli.client.Reply;
 import io.ottla.cli.command.Context;
 import io.ottla.cli.command.ControllerOptions;
 import io.ottla.cli.command.ServerOptions;
@@ -55,7 +57,20 @@ final class RemoteStatus {
       }
     }
     new Maintenance(client).brokers().forEach(status::addBroker);
+    if (status.inSync < status.replicas) {
+      status.addDivergedReplicas(client.read("/ottla/v1/brokers", ClusterClient.JSON));
+    }
     return status;
+  }
+
+  /** Adds nothing if the request has failed, because the warnings only supplement the status. */
+  private void addDivergedReplicas(Reply brokers) {
+    if (brokers.ok()) {
+      brokers.json().path("brokers").valueStream()
+          .flatMap(broker -> DivergedReplicas.warning(broker.path("broker_id").asInt(),
+              broker.path("diverged_replicas")))
+          .forEach(warnings::add);
+    }
   }
 
   /** Adds a controller by the rules of {@link #isInService}. A broker does not disclose its internal address. */

@@ -1,6 +1,7 @@
 package io.ottla.cli.local;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import io.ottla.cli.client.DivergedReplicas;
 import io.ottla.cli.client.HttpTransport;
 import io.ottla.cli.client.HttpTransport.Call;
 import io.ottla.cli.client.HttpTransport.Result;
@@ -48,7 +49,9 @@ public final class NodeProbe {
     return Stream.concat(
         Stream.ofNullable(details.path("degraded").textValue())
             .map(reason -> "broker " + node.id() + " is degraded: " + reason),
-        Stream.ofNullable(details.path("addressProblem").textValue())).toList();
+        Stream.concat(Stream.ofNullable(details.path("addressProblem").textValue()),
+            DivergedReplicas.warning(node.id(), details.path("divergedReplicas"))))
+        .toList();
   }
 
   private static NodeState state(Result result) {

@@ -125,9 +125,11 @@ class ConsoleMonitorApiTest {
   @Test
   void anUnfinishedRecoveryAndKeptLogsAreReported() throws Exception {
     change(QuorumRecovery.recordsOfStart(7).toArray(MetadataRecord[]::new));
-    nodes.usage.put(1, completedFuture(new UsageResponse(0, 0, 0, 0, 0, List.of(), List.of(), null, 2, "1.2.3")));
+    nodes.usage.put(1, completedFuture(new UsageResponse(0, 0, 0, 0, 0, List.of(), List.of(), null, 2, "1.2.3",
+        List.of("orders:0"))));
     assertThat(get("alice", "overview").path("recovery_in_progress").asBoolean()).isTrue();
     assertThat(get("admin", "brokers").path("brokers").path(0).path("kept_logs").asInt()).isEqualTo(2);
+    assertThat(get("admin", "brokers").at("/brokers/0/diverged_replicas/0").asText()).isEqualTo("orders:0");
     change(QuorumRecovery.recordOfFinish());
     assertThat(get("alice", "overview").path("recovery_in_progress").asBoolean()).isFalse();
   }
@@ -201,6 +203,7 @@ class ConsoleMonitorApiTest {
     JsonNode brokers = get("admin", "brokers").path("brokers");
     assertThat(brokers.get(0)).isEqualTo(json("""
         {'broker_id':1,'state':'ACTIVE','host':'broker-1','port':8081,'rack':null,'epoch':1,'leaders':4,'replicas':6,
+        'diverged_replicas':[],
         'reachable':true,'log_bytes':10,'disk_total_bytes':100,'disk_usable_bytes':60,'heap_used_bytes':7,
         'heap_max_bytes':9,'kept_logs':0,'version':null,'kafka_listeners':{},'degraded_reason':null}"""));
     assertThat(brokers.findValuesAsText("state")).containsExactly("ACTIVE", "ACTIVE", "ACTIVE", "FENCED");

@@ -47,9 +47,11 @@ final class QuerySamples {
     golden.checkJson("usage response with moves", new UsageResponse(1, 2, 3, 4, 5, List.of(), List.of(), List.of(
         new UsageMessages.MoveUsage(TOPIC_ID, 3, 4_096, List.of(new UsageMessages.CopyUsage(104, 6, 7, true, 8))))));
     golden.checkJson("usage response with kept logs",
-        new UsageResponse(1, 2, 3, 4, 5, List.of(), List.of(), null, 6, null));
+        new UsageResponse(1, 2, 3, 4, 5, List.of(), List.of(), null, 6, null, null));
+    golden.checkJson("usage response with diverged replicas",
+        new UsageResponse(1, 2, 3, 4, 5, List.of(), List.of(), null, 0, null, List.of("orders:3")));
     golden.checkJson("usage response with a version", new UsageResponse(1, 2, 3, 4, 5, List.of(),
-        List.of(new UsageMessages.ReplicaUsage(TOPIC_ID, 3, true, 10, 42, 44, 4_096, 40L)), null, 0, "1.2.3"));
+        List.of(new UsageMessages.ReplicaUsage(TOPIC_ID, 3, true, 10, 42, 44, 4_096, 40L)), null, 0, "1.2.3", null));
     List<TrafficReport.@Nullable Step> steps = new ArrayList<>();
     steps.add(null);
     steps.add(new TrafficReport.Step(1, 2, 3, Map.of(4, 5L)));

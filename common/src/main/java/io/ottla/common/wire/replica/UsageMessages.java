@@ -56,16 +56,19 @@ public final class UsageMessages {
    * @param moves null if they were not requested, or if the broker's version does not report them
    * @param keptLogs the number of logs that the broker keeps after a quorum recovery
    * @param version the broker's version, or null if that version does not report it
+   * @param divergedReplicas the replicas whose leaders lack their committed records, or null if there are none
    */
   public record UsageResponse(long logBytes, long diskTotalBytes, long diskUsableBytes, long heapUsedBytes,
       long heapMaxBytes, List<LeaderUsage> leaders, List<ReplicaUsage> replicas,
       @JsonInclude(JsonInclude.Include.NON_NULL) @Nullable List<MoveUsage> moves,
       @JsonInclude(JsonInclude.Include.NON_DEFAULT) long keptLogs,
-      @JsonInclude(JsonInclude.Include.NON_NULL) @Nullable String version) {
+      @JsonInclude(JsonInclude.Include.NON_NULL) @Nullable String version,
+      @JsonInclude(JsonInclude.Include.NON_NULL) @Nullable List<String> divergedReplicas) {
 
     public UsageResponse(long logBytes, long diskTotalBytes, long diskUsableBytes, long heapUsedBytes,
         long heapMaxBytes, List<LeaderUsage> leaders, List<ReplicaUsage> replicas, @Nullable List<MoveUsage> moves) {
-      this(logBytes, diskTotalBytes, diskUsableBytes, heapUsedBytes, heapMaxBytes, leaders, replicas, moves, 0, null);
+      this(logBytes, diskTotalBytes, diskUsableBytes, heapUsedBytes, heapMaxBytes, leaders, replicas, moves, 0, null,
+          null);
     }
 
     public UsageResponse(long logBytes, long diskTotalBytes, long diskUsableBytes, long heapUsedBytes,

@@ -21,6 +21,11 @@ public interface HealthSource {
     return new TreeMap<>();
   }
 
+  /** Returns the replicas whose leaders lack their committed records, as {@code TOPIC:PARTITION}. */
+  default List<String> divergedReplicas() {
+    return List.of();
+  }
+
   /** Reads the log directories to update {@link #keptLogs}. */
   default void refreshKeptLogs() {
   }

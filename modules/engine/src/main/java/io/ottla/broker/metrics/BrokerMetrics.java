@@ -33,6 +33,7 @@ public final class BrokerMetrics {
     replicas("follower", now -> now.replicas() - now.leaders());
     replicas("never_in_sync", BrokerStatus::replicasNeverInSync);
     replicas("offline", BrokerStatus::replicasOffline);
+    replicas("diverged", _ -> source.divergedReplicas().size());
     led(Condition.UNDER_REPLICATED);
     led(Condition.UNDER_MIN_ISR);
     gauge("ottla.replica.lag.records.max", "Maximum follower lag in records over the partitions that this broker leads",

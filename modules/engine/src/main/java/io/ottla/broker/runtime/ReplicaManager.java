@@ -466,6 +466,12 @@ public final class ReplicaManager implements PartitionService, BrokerStates, Aut
         .orElse(DirectoryUse.UNKNOWN);
   }
 
+  /** Returns the replicas whose leaders lack their committed records, as sorted {@code TOPIC:PARTITION} names. */
+  public List<String> divergedReplicas() {
+    return partitions.replicas().stream().filter(hosted -> hosted.following().isDiverged())
+        .map(hosted -> hosted.topic() + ":" + hosted.id().partition()).sorted().toList();
+  }
+
   /** Returns the maximum follower lag, in records, over all partitions that this broker leads. */
   public long followerLag() {
     return partitions.replicas().stream().mapToLong(hosted -> hosted.isr().followerLag()).max().orElse(0);

@@ -29,6 +29,7 @@ public final class UsageReporter {
         .map(dir -> manager.use(dir.getKey())).toList();
     List<ReplicaUsage> replicas = request.detail() == Detail.NONE ? List.of() : replicas(manager, request);
     Moves moves = request.moves();
+    List<String> diverged = manager.divergedReplicas();
     Runtime heap = Runtime.getRuntime();
     return new UsageResponse(dirs.stream().mapToLong(DirectoryUse::dataBytes).sum(),
         dirs.stream().mapToLong(DirectoryUse::totalBytes).sum(), dirs.stream().mapToLong(DirectoryUse::freeBytes).sum(),
@@ -37,7 +38,7 @@ public final class UsageReporter {
         request.detail() == Detail.REPLICAS ? replicas : List.of(),
         moves == null ? null : MoveReporter.report(manager, moves, request.topicIds()),
         manager.metadata().recovered().keptByTopic().values().stream().mapToLong(Long::longValue).sum(),
-        MetadataLevel.VERSION);
+        MetadataLevel.VERSION, diverged.isEmpty() ? null : diverged);
   }
 
   private static List<ReplicaUsage> replicas(ReplicaManager manager, UsageRequest request) {

@@ -38,7 +38,8 @@ public final class ClusterMonitor {
 
   /** @param reachable whether the broker has reported its usage */
   public record BrokerSummary(int brokerId, ServiceState state, @Nullable String host, @Nullable Integer port,
-      @Nullable String rack, long epoch, int leaders, int replicas, boolean reachable, @Nullable Long logBytes,
+      @Nullable String rack, long epoch, int leaders, int replicas, List<String> divergedReplicas,
+      boolean reachable, @Nullable Long logBytes,
       @Nullable Long diskTotalBytes, @Nullable Long diskUsableBytes, @Nullable Long heapUsedBytes,
       @Nullable Long heapMaxBytes, @Nullable Long keptLogs, @Nullable String version,
       Map<String, String> kafkaListeners, @Nullable String degradedReason) {}
@@ -89,6 +90,7 @@ public final class ClusterMonitor {
     Optional<UsageResponse> measured = usage.filter(report -> report.diskTotalBytes() > 0);
     return new BrokerSummary(broker.brokerId(), ServiceState.of(broker), client.map(Endpoint::host).orElse(null),
         client.map(Endpoint::port).orElse(null), broker.rack(), broker.brokerEpoch(), load.leaders(), load.replicas(),
+        usage.map(UsageResponse::divergedReplicas).orElse(List.of()),
         usage.isPresent(), usage.map(UsageResponse::logBytes).orElse(null),
         measured.map(UsageResponse::diskTotalBytes).orElse(null),
         measured.map(UsageResponse::diskUsableBytes).orElse(null),

@@ -1,0 +1,20 @@
+package io.ottla.cli.client;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+
+/** The warning about replicas that have committed records which their leaders lack. */
+public final class DivergedReplicas {
+  private DivergedReplicas() {
+  }
+
+  /** Returns the warning for a broker's list of partitions, or nothing if the list is empty or missing. */
+  public static Stream<String> warning(int broker, JsonNode partitions) {
+    return partitions.isEmpty() ? Stream.empty()
+        : Stream.of("broker " + broker + " has diverged replicas, with committed records that their leaders lack: "
+            + partitions.valueStream().map(JsonNode::asText).collect(Collectors.joining(", "))
+            + ". Run `ottla partitions reassign` without this broker, and then with it. The broker keeps each old log "
+            + "as a .stray directory.");
+  }
+}
