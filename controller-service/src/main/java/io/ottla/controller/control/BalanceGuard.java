@@ -67,6 +67,10 @@ final class BalanceGuard {
     disks.put(brokerId, disk);
   }
 
+  Map<Integer, DiskReport> reports() {
+    return Map.copyOf(disks);
+  }
+
   boolean tooManyFenced() {
     return tooManyFenced;
   }

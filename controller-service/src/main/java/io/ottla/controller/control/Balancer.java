@@ -91,6 +91,11 @@ final class Balancer {
     copies.report(brokerId, disk, evaluatedAtMs);
   }
 
+  /** Returns the latest disk report of each active broker that has sent one. */
+  Map<Integer, DiskReport> reports() {
+    return guard.reports();
+  }
+
   /** Delays automatic balancing, so that an operator who cancels a move has time to change the settings. */
   void operatorCancelled() {
     cancelledByOperator = true;

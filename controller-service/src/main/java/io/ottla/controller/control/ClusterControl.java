@@ -299,7 +299,7 @@ public class ClusterControl {
         }
         case MirrorRequest mirror -> MirrorControl.decide(image, mirror, topics);
         case AlterTopicConfigsRequest alter -> TopicConfigControl.alter(image, alter);
-        case RaiseReplicationFactorRequest raise -> MissingReplicas.raise(image, raise);
+        case RaiseReplicationFactorRequest raise -> MissingReplicas.raise(image, raise, diskBudget());
         case AlterTopicSchemaRequest alter -> TopicSchemaControl.alter(image, alter);
         case RegistryRequest<?> registry -> {
           RegistryChange<?> change = RegistryRules.decide(image, registry);
@@ -311,14 +311,14 @@ public class ClusterControl {
         case ElectLeadersRequest elect -> elect(elect, new LogSurvey(image, List.of()));
         case ReassignPartitionsRequest reassign -> {
           Decision<ReassignPartitionsResponse> decision =
-              ReassignPartitions.decide(image, new BoundedEntry(maxEntryRecords), reassign);
+              ReassignPartitions.decide(image, new BoundedEntry(maxEntryRecords), reassign, diskBudget());
           if (decision.hasRecords() && reassign.targets().stream().anyMatch(target -> target.replicas() == null)) {
             active.periodicTasks.balancer().operatorCancelled();
           }
           yield decision;
         }
         case BalanceRequest _ -> throw new IllegalArgumentException("a plan must be requested with balance()");
-        case DecommissionBrokerRequest decommission -> Decommissioning.decide(image, decommission);
+        case DecommissionBrokerRequest decommission -> Decommissioning.decide(image, decommission, diskBudget());
         case UnregisterBrokerRequest unregister -> Decommissioning.decide(image, unregister);
         case AlterSecurityRequest alter -> SecurityControl.alter(image, alter, random);
         case EndSessionsRequest end -> ConsoleSessionControl.signOut(image, end);
@@ -327,6 +327,11 @@ public class ClusterControl {
     } catch (OttlaException rejection) {
       return Decision.reject(rejection.code(), rejection.getMessage(), image.index());
     }
+  }
+
+  private DiskBudget diskBudget() {
+    ActiveState active = requireActive();
+    return active.periodicTasks.diskBudget(active.speculative);
   }
 
   /** Decides a request for unclean elections with the logs that the brokers have reported. */
@@ -381,7 +386,7 @@ public class ClusterControl {
     ActiveState active = activeState;
     if (active != null && active.speculative.broker(brokerId)
         .filter(broker -> broker.active() && broker.brokerEpoch() == brokerEpoch).isPresent()) {
-      active.periodicTasks.balancer().report(brokerId, disk);
+      active.periodicTasks.reportDisk(brokerId, disk);
     }
   }
 

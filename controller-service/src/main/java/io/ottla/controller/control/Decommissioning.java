@@ -36,7 +36,8 @@ final class Decommissioning {
   }
 
   /** Starts or cancels the decommissioning of a broker. Reassignments in progress continue after a cancellation. */
-  static Decision<DecommissionBrokerResponse> decide(MetadataImage image, DecommissionBrokerRequest request) {
+  static Decision<DecommissionBrokerResponse> decide(MetadataImage image, DecommissionBrokerRequest request,
+      DiskBudget budget) {
     int brokerId = request.brokerId();
     boolean cancel = request.cancel();
     require(image, brokerId);
@@ -47,9 +48,9 @@ final class Decommissioning {
     }
     if (!cancel) {
       checkThatOthersCanTakeOver(image, brokerId);
+      checkDiskSpace(image, brokerId, budget);
     }
-    MetadataRecord change = new ConfigRecord(ConfigResource.broker(brokerId), BrokerConfigs.DECOMMISSION,
-        cancel ? null : "true");
+    MetadataRecord change = record(brokerId, cancel);
     return Decision.accept(List.of(change), new DecommissionBrokerResponse(replicas, image.index() + 1), image.index());
   }
 
@@ -59,8 +60,7 @@ final class Decommissioning {
    * original replica count must also fit, in case the reassignment is cancelled.
    */
   private static void checkThatOthersCanTakeOver(MetadataImage image, int brokerId) {
-    Set<Integer> leaving = new TreeSet<>(Set.of(brokerId));
-    decommissioning(image).forEach(broker -> leaving.add(broker.brokerId()));
+    Set<Integer> leaving = leavingWith(image, brokerId);
     int others = (int) image.brokers().values().stream().filter(broker -> !leaving.contains(broker.brokerId()))
         .filter(BrokerRegistration::active).count();
     for (TopicImage topic : image.topics()) {
@@ -75,6 +75,31 @@ final class Decommissioning {
         }
       }
     }
+  }
+
+  /** Places the replicas of all leaving brokers, and checks that no disk would exceed its limit. */
+  private static void checkDiskSpace(MetadataImage image, int brokerId, DiskBudget budget) {
+    Set<Integer> leaving = leavingWith(image, brokerId);
+    Replacements placement = Replacements.forValidation(image.withPending(List.of(record(brokerId, false))), budget);
+    for (TopicImage topic : image.topics()) {
+      for (int number = 0; number < topic.partitions().size(); number++) {
+        List<Integer> target = topic.partitions().get(number).target();
+        if (target.stream().anyMatch(leaving::contains)) {
+          var _ = placement.replace(topic, number, target, leaving);
+        }
+      }
+    }
+    budget.requireNoShortage(ErrorCode.INVALID_REPLICATION_FACTOR);
+  }
+
+  private static Set<Integer> leavingWith(MetadataImage image, int brokerId) {
+    Set<Integer> leaving = new TreeSet<>(Set.of(brokerId));
+    decommissioning(image).forEach(broker -> leaving.add(broker.brokerId()));
+    return leaving;
+  }
+
+  private static MetadataRecord record(int brokerId, boolean cancel) {
+    return new ConfigRecord(ConfigResource.broker(brokerId), BrokerConfigs.DECOMMISSION, cancel ? null : "true");
   }
 
   /** Unregisters a broker, which must be fenced and host no replicas. */
@@ -117,7 +142,7 @@ final class Decommissioning {
   }
 
   /** Returns the records of the next decommissioning step, which unregisters one broker or starts reassignments. */
-  static List<MetadataRecord> next(MetadataImage image, BoundedEntry entry) {
+  static List<MetadataRecord> next(MetadataImage image, BoundedEntry entry, DiskBudget budget) {
     List<BrokerRegistration> decommissioning = decommissioning(image);
     if (decommissioning.isEmpty()) {
       return List.of();
@@ -127,7 +152,8 @@ final class Decommissioning {
     if (empty.isPresent()) {
       return unregister(image, empty.get());
     }
-    startReassignment(image, new TreeSet<>(decommissioning.stream().map(BrokerRegistration::brokerId).toList()), entry);
+    startReassignment(image, new TreeSet<>(decommissioning.stream().map(BrokerRegistration::brokerId).toList()), entry,
+        budget);
     return entry.records();
   }
 
@@ -140,9 +166,10 @@ final class Decommissioning {
    * A reassignment in progress gets its new target without a slot. Otherwise, the reassignments to a failed broker
    * could hold all slots, and that broker could not be decommissioned.
    */
-  private static void startReassignment(MetadataImage image, Set<Integer> leaving, BoundedEntry entry) {
+  private static void startReassignment(MetadataImage image, Set<Integer> leaving, BoundedEntry entry,
+      DiskBudget budget) {
     int availableSlots = availableSlots(image);
-    Replacements replacements = new Replacements(image);
+    Replacements replacements = Replacements.withinBudget(image, budget);
     for (TopicImage topic : image.topics()) {
       boolean concerned = leaving.stream().anyMatch(id -> topic.shares().of(id).replicas() > 0)
           && (entry.records().size() < availableSlots || topic.shares().reassigning() > 0);
@@ -160,7 +187,7 @@ final class Decommissioning {
     PartitionState state = topic.partitions().get(number);
     return state.target().stream().noneMatch(leaving::contains)
         ? Optional.empty()
-        : replacements.replace(topic, state.target(), leaving)
+        : replacements.replace(topic, number, state.target(), leaving)
             .flatMap(target -> ReassignPartitions.start(image, topic, number, state, target));
   }
 }

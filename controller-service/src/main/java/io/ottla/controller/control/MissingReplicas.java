@@ -11,6 +11,7 @@ import io.ottla.common.metadata.TopicImage;
 import io.ottla.common.metadata.settings.ClusterConfigs;
 import io.ottla.common.wire.admin.AlterTopicConfigsResponse;
 import io.ottla.common.wire.admin.RaiseReplicationFactorRequest;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 
@@ -52,7 +53,8 @@ final class MissingReplicas {
   }
 
   /** Stores a higher factor for a topic, provided that all its replicas can be placed now. */
-  static Decision<AlterTopicConfigsResponse> raise(MetadataImage image, RaiseReplicationFactorRequest request) {
+  static Decision<AlterTopicConfigsResponse> raise(MetadataImage image, RaiseReplicationFactorRequest request,
+      DiskBudget budget) {
     TopicImage topic = TopicControl.require(image, request.topic());
     int factor = request.replicationFactor();
     int present = topic.partitions().getFirst().target().size();
@@ -64,12 +66,17 @@ final class MissingReplicas {
       throw ErrorCode.INVALID_REPLICATION_FACTOR.exception(
           "Replication factor: " + factor + " larger than available brokers: " + usableBrokers(image) + ".");
     }
+    Replacements placement = Replacements.forValidation(image, budget);
+    List<List<Integer>> added = new ArrayList<>();
+    for (int number = 0; number < topic.partitions().size(); number++) {
+      int size = topic.partitions().get(number).target().size();
+      if (size < factor) {
+        added.add(placement.extend(topic, number, factor).orElseThrow().subList(size, factor));
+      }
+    }
+    budget.requireNoShortage(ErrorCode.INVALID_REPLICATION_FACTOR);
     if (!image.isInternal(topic)) {
-      Replacements placement = new Replacements(image);
-      new ReplicaCounts(image).add(topic.partitions().stream().map(PartitionState::target)
-          .filter(target -> target.size() < factor)
-          .map(target -> placement.extend(topic, target, factor).orElseThrow().subList(target.size(), factor)).toList(),
-          ErrorCode.INVALID_REPLICATION_FACTOR);
+      new ReplicaCounts(image).add(added, ErrorCode.INVALID_REPLICATION_FACTOR);
     }
     return Decision.accept(List.of(new ConfigRecord(ConfigResource.topic(topic.name()), SETTING, factor + REQUESTED)),
         new AlterTopicConfigsResponse(image.index() + 1), image.index());
@@ -100,14 +107,15 @@ final class MissingReplicas {
    * Returns the records of the next step. A topic grows only when all its replicas can be placed, so that a cluster
    * which stays below the factor while it replaces a broker can still decommission the old one.
    */
-  static List<MetadataRecord> next(MetadataImage image, List<TopicImage> topics, BoundedEntry entry) {
+  static List<MetadataRecord> next(MetadataImage image, List<TopicImage> topics, BoundedEntry entry,
+      DiskBudget budget) {
     long brokers = usableBrokers(image);
     List<TopicImage> due = topics.stream().filter(topic -> factor(image, topic) <= brokers).toList();
     if (due.isEmpty()) {
       return List.of();
     }
     int slots = Decommissioning.availableSlots(image);
-    Replacements placement = new Replacements(image);
+    Replacements placement = Replacements.withinBudget(image, budget);
     ReplicaCounts counts = new ReplicaCounts(image);
     for (TopicImage topic : due) {
       int wanted = wanted(image, topic.name());
@@ -119,7 +127,10 @@ final class MissingReplicas {
         PartitionState state = topic.partitions().get(number);
         // Without a leader, a new replica stays empty, and an unclean election could choose it.
         if (state.target().size() < factor && !state.reassigning() && state.hasLeader()) {
-          List<Integer> target = placement.extend(topic, state.target(), factor).orElseThrow();
+          List<Integer> target = placement.extend(topic, number, factor).orElse(null);
+          if (target == null) {
+            continue; // the partition waits for disk space
+          }
           if (!image.isInternal(topic) && !fits(counts, target.subList(state.target().size(), factor))) {
             break;
           }

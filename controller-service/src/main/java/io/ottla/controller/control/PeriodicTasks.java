@@ -11,8 +11,10 @@ import io.ottla.common.metadata.MetadataRecord.ScramSeed;
 import io.ottla.common.metadata.QuorumRecovery;
 import io.ottla.common.metadata.settings.TopicConfigs;
 import io.ottla.common.random.RandomSource;
+import io.ottla.common.wire.broker.DiskReport;
 import io.ottla.controller.control.Cause.Kind;
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -38,6 +40,9 @@ final class PeriodicTasks {
   private final Balancer balancer;
   private final RecoveryControl recovery;
   private final DegradationDetector degradation;
+  /** The brokers that have sent no disk report since this controller became active. */
+  private final Set<Integer> unreported;
+  private final long reportsDueMs;
   /** The index of the last image that had all cluster settings. The check is repeated only for a newer image. */
   private long configsCompleteAt = -1;
   private boolean electionsDue = true;
@@ -59,6 +64,8 @@ final class PeriodicTasks {
     this.recovery = new RecoveryControl(maxEntryRecords);
     this.balancer = new Balancer(image, settings.balanceStableMs(), maxEntryRecords, nowMs);
     this.degradation = new DegradationDetector(settings, nowMs);
+    this.unreported = new HashSet<>(image.brokers().keySet());
+    this.reportsDueMs = nowMs + settings.sessionTimeoutMs();
     this.lastBalanceMs = nowMs;
     this.pausedUntilMs = nowMs;
   }
@@ -86,9 +93,26 @@ final class PeriodicTasks {
   /** Returns the next change that moves replicas or leaders. A quorum recovery pauses all these tasks. */
   private Optional<PeriodicChange> moves(MetadataImage image, long nowMs) {
     return degradation.next(image, nowMs).or(() -> demotions(image))
-        .or(() -> unlessEmpty(replicas.completions(image), Kind.REPLICAS_IN_SYNC)).or(() -> drain(image))
-        .or(() -> unlessEmpty(replicas.growth(image), Kind.MISSING_REPLICAS)).or(() -> balancer.next(image, nowMs))
-        .or(() -> balance(image, nowMs));
+        .or(() -> unlessEmpty(replicas.completions(image), Kind.REPLICAS_IN_SYNC)).or(() -> copies(image, nowMs))
+        .or(() -> balancer.next(image, nowMs)).or(() -> balance(image, nowMs));
+  }
+
+  /** Returns the next reassignments that add replicas. A new active controller first waits for the disk reports. */
+  private Optional<PeriodicChange> copies(MetadataImage image, long nowMs) {
+    if (nowMs < reportsDueMs && unreported.stream().anyMatch(image::isActive)) {
+      return Optional.empty();
+    }
+    return drain(image).or(() -> unlessEmpty(replicas.growth(image, () -> diskBudget(image)), Kind.MISSING_REPLICAS));
+  }
+
+  void reportDisk(int brokerId, DiskReport disk) {
+    unreported.remove(brokerId);
+    balancer.report(brokerId, disk);
+    replicas.diskReported();
+  }
+
+  DiskBudget diskBudget(MetadataImage image) {
+    return new DiskBudget(image, balancer.reports());
   }
 
   RecoveryControl recovery() {
@@ -213,7 +237,7 @@ final class PeriodicTasks {
   }
 
   private Optional<PeriodicChange> drain(MetadataImage image) {
-    List<MetadataRecord> records = replicas.drain(image);
+    List<MetadataRecord> records = replicas.drain(image, () -> diskBudget(image));
     if (records.isEmpty()) {
       return Optional.empty();
     }

@@ -27,7 +27,7 @@ final class ReassignPartitions {
   }
 
   static Decision<ReassignPartitionsResponse> decide(MetadataImage image, BoundedEntry entry,
-      ReassignPartitionsRequest request) {
+      ReassignPartitionsRequest request, DiskBudget budget) {
     List<PartitionResult> results = new ArrayList<>();
     ReplicaCounts counts = new ReplicaCounts(image);
     Set<String> seen = new HashSet<>();
@@ -37,7 +37,7 @@ final class ReassignPartitions {
         if (!seen.add(target.partition() + "/" + target.topic())) {
           throw new OttlaException(ErrorCode.INVALID_REQUEST, "The partition occurs twice in the request.");
         }
-        Optional<PartitionChange> change = change(image, target, counts);
+        Optional<PartitionChange> change = change(image, target, counts, budget);
         List<MetadataRecord> records = new ArrayList<>();
         takeover(image, target).stream().filter(settings::add).forEach(records::add);
         change.ifPresent(records::add);
@@ -79,7 +79,8 @@ final class ReassignPartitions {
     }
   }
 
-  private static Optional<PartitionChange> change(MetadataImage image, Target target, ReplicaCounts counts) {
+  private static Optional<PartitionChange> change(MetadataImage image, Target target, ReplicaCounts counts,
+      DiskBudget budget) {
     TopicImage topic = TopicControl.require(image, target.topic());
     PartitionState state = topic.partition(target.partition())
         .orElseThrow(() -> new OttlaException(ErrorCode.UNKNOWN_PARTITION, "Partition " + target.partition()
@@ -97,8 +98,11 @@ final class ReassignPartitions {
     if (state.target().equals(replicas)) {
       return Optional.empty();
     }
-    counts.add(List.of(replicas.stream().filter(id -> !state.replicas().contains(id)).toList()),
-        ErrorCode.INVALID_REPLICA_ASSIGNMENT);
+    List<Integer> added = replicas.stream().filter(id -> !state.replicas().contains(id)).toList();
+    long bytes = budget.sizeOf(topic, target.partition());
+    added.forEach(id -> budget.require(id, bytes, ErrorCode.INVALID_REPLICA_ASSIGNMENT));
+    counts.add(List.of(added), ErrorCode.INVALID_REPLICA_ASSIGNMENT);
+    added.forEach(id -> budget.add(id, bytes));
     return start(image, topic, target.partition(), state, replicas).map(Optional::of)
         .orElseThrow(() -> unsafe(target, state, "Wait until the remaining replicas are in sync."));
   }

@@ -7,6 +7,7 @@ import io.ottla.common.metadata.MetadataRecord;
 import io.ottla.common.metadata.PartitionState;
 import io.ottla.common.metadata.TopicImage;
 import java.util.List;
+import java.util.function.Supplier;
 
 /**
  * The active controller's background tasks for reassignments: completing them, and starting new ones to drain brokers
@@ -37,6 +38,12 @@ final class ReassignmentTasks {
     completionsMayBeDue = completionsMayBeDue || !delta.changedBrokers().isEmpty()
         || delta.changedConfigs().stream().anyMatch(resource -> resource.type() != ConfigResource.Type.BROKER)
         || delta.changedPartitions().values().stream().anyMatch(PartitionState::reassigning);
+  }
+
+  /** Schedules new scans, because a replica may have waited for disk space. */
+  void diskReported() {
+    drainMayBeDue = true;
+    growthMayBeDue |= replicasAreMissing;
   }
 
   /**
@@ -71,23 +78,23 @@ final class ReassignmentTasks {
   }
 
   /** Returns the records of the next decommissioning step, if one is due. */
-  List<MetadataRecord> drain(MetadataImage image) {
+  List<MetadataRecord> drain(MetadataImage image, Supplier<DiskBudget> budget) {
     if (!drainMayBeDue) {
       return List.of();
     }
-    List<MetadataRecord> due = Decommissioning.next(image, new BoundedEntry(maxEntryRecords));
+    List<MetadataRecord> due = Decommissioning.next(image, new BoundedEntry(maxEntryRecords), budget.get());
     drainMayBeDue = !due.isEmpty();
     return due;
   }
 
   /** Returns the records of the next step that adds {@link MissingReplicas}, if one is due. */
-  List<MetadataRecord> growth(MetadataImage image) {
+  List<MetadataRecord> growth(MetadataImage image, Supplier<DiskBudget> budget) {
     if (!growthMayBeDue) {
       return List.of();
     }
     List<TopicImage> topics = MissingReplicas.topics(image);
     replicasAreMissing = !topics.isEmpty();
-    List<MetadataRecord> due = MissingReplicas.next(image, topics, new BoundedEntry(maxEntryRecords));
+    List<MetadataRecord> due = MissingReplicas.next(image, topics, new BoundedEntry(maxEntryRecords), budget.get());
     growthMayBeDue = !due.isEmpty();
     return due;
   }

@@ -17,6 +17,7 @@ import io.ottla.common.wire.admin.RaiseReplicationFactorRequest;
 import io.ottla.common.wire.admin.ReassignPartitionsRequest;
 import io.ottla.common.wire.admin.ReassignPartitionsResponse;
 import java.util.List;
+import java.util.Map;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
@@ -76,7 +77,8 @@ class MissingReplicasTest {
       cluster.beat(id);
     }
 
-    assertThat(new ReassignmentTasks(BoundedEntry.MAX_RECORDS).growth(cluster.replayed())).hasSize(2);
+    assertThat(new ReassignmentTasks(BoundedEntry.MAX_RECORDS).growth(cluster.replayed(),
+        () -> new DiskBudget(cluster.replayed(), Map.of()))).hasSize(2);
   }
 
   @Test
@@ -134,7 +136,8 @@ class MissingReplicasTest {
 
     Decision<ReassignPartitionsResponse> decision = ReassignPartitions.decide(cluster.image(), new BoundedEntry(4),
         new ReassignPartitionsRequest(
-            topics.stream().map(topic -> new ReassignPartitionsRequest.Target(topic, 0, List.of(1))).toList()));
+            topics.stream().map(topic -> new ReassignPartitionsRequest.Target(topic, 0, List.of(1))).toList()),
+        new DiskBudget(cluster.image(), Map.of()));
 
     assertThat(decision.records()).as("each topic is also excluded from balancing").hasSize(4);
     assertThat(decision.value().orElseThrow().answers()).extracting(answer -> answer.error())

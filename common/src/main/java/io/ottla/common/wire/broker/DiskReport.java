@@ -39,6 +39,11 @@ public record DiskReport(long capacityBytes, long usedBytes, long logBytes, List
     return freeBytes >= mostFreeBytes / 2;
   }
 
+  /** Returns the bytes that a disk may hold, or {@link Long#MAX_VALUE} if its size is unknown. */
+  public static long limit(long capacityBytes, int maxPercent) {
+    return capacityBytes <= 0 ? Long.MAX_VALUE : (long) (capacityBytes / 100.0 * maxPercent);
+  }
+
   /** The usage of one file system. */
   public record Disk(long capacityBytes, long usedBytes) {
     public long freeBytes() {

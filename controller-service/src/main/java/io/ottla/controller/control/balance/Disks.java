@@ -31,7 +31,7 @@ final class Disks {
     private long initialBytes;
 
     Usage(Disk disk, int maxPercent, long mostFreeBytes) {
-      this.limit = limit(disk.capacityBytes(), maxPercent);
+      this.limit = DiskReport.limit(disk.capacityBytes(), maxPercent);
       this.takesNewLogs = DiskReport.takesNewLogs(disk.freeBytes(), mostFreeBytes);
       this.bytes = disk.usedBytes();
     }
@@ -50,11 +50,6 @@ final class Disks {
       disk.bytes = Math.max(0, disk.bytes - log.bytes());
     }
     disks.forEach(disk -> disk.initialBytes = disk.bytes);
-  }
-
-  /** Returns the bytes that a disk may hold, or {@link Long#MAX_VALUE} if its size is unknown. */
-  static long limit(long capacityBytes, int maxPercent) {
-    return capacityBytes <= 0 ? Long.MAX_VALUE : (long) (capacityBytes / 100.0 * maxPercent);
   }
 
   private @Nullable Usage locate(Partition partition) {

@@ -69,7 +69,7 @@ final class Placement {
       this.disk = report;
       this.replicaLimit = registration == null ? 0 : ReplicaLimit.of(registration.features());
       int maxPercent = input.conditions().settings().diskMaxPercent();
-      this.byteLimit = Disks.limit(report == null ? 0 : report.capacityBytes(), maxPercent);
+      this.byteLimit = DiskReport.limit(report == null ? 0 : report.capacityBytes(), maxPercent);
       this.disks = new Disks(id, report, maxPercent);
       this.lacksSpace = input.image().fullDirectories().includesAllOf(id);
       this.bytes = report == null ? 0 : Math.max(0, report.usedBytes() - report.logBytes());

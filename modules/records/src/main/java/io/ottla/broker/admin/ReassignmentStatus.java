@@ -29,6 +29,11 @@ record ReassignmentStatus(boolean blocked, String text) {
           "The target brokers " + inactive + " are not in service; start them, or reassign the partition to other "
               + "brokers.");
     }
+    List<Integer> full = missing.stream().filter(id -> image.fullDirectories().holds(id, state)).toList();
+    if (!full.isEmpty()) {
+      return new ReassignmentStatus(true, "The disks of the target brokers " + full + " are full; free disk space, or "
+          + "reassign the partition to other brokers.");
+    }
     if (!missing.isEmpty()) {
       return new ReassignmentStatus(false, "Brokers " + missing + " are catching up.");
     }
@@ -57,6 +62,6 @@ record ReassignmentStatus(boolean blocked, String text) {
         ? new ReassignmentStatus(true, "The partition has " + state.target().size() + " replicas, but only the "
             + "brokers " + eligible
             + " are in service; start or add a broker, or reassign the partition to fewer replicas.")
-        : new ReassignmentStatus(false, "The reassignment is queued.");
+        : new ReassignmentStatus(false, "The reassignment is queued, or waits for disk space.");
   }
 }
