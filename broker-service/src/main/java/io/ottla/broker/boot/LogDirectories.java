@@ -148,10 +148,10 @@ final class LogDirectories {
   private void skip(Path dir, Exception e) throws IOException {
     for (Throwable cause = e; cause != null; cause = cause.getCause()) {
       if (cause instanceof IOException io && DiskTrouble.of(io, dir) != DiskTrouble.BROKEN) {
-        throw new IOException(
-            "log directory " + dir + " cannot be opened for lack of disk space, file descriptors or memory: "
-                + cause.getMessage() + "; check these resources (df, ulimit -n) and restart the broker",
-            e);
+        String lack = DiskTrouble.of(io, dir) == DiskTrouble.NO_SPACE ? "disk space" + DiskTrouble.noteOnFreeBytes(dir)
+            : "file descriptors or memory (check ulimit -n)";
+        throw new IOException("log directory " + dir + " cannot be opened for lack of " + lack + ": "
+            + cause.getMessage() + "; provide the resource and restart the broker", e);
       }
     }
     lastFailure = e;

@@ -1,8 +1,10 @@
 package io.ottla.common.disk;
 
+import java.io.File;
 import java.io.IOException;
 import java.nio.channels.FileChannel;
 import java.nio.file.FileSystemException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import java.util.List;
@@ -53,6 +55,22 @@ public enum DiskTrouble {
       return BROKEN; // A more specific exception type already identifies the cause.
     }
     return full.getAsBoolean() ? NO_SPACE : starved.getAsBoolean() ? NO_RESOURCES : BROKEN;
+  }
+
+  /**
+   * Returns a note for the message about a {@link #NO_SPACE} failure if the device has free bytes, or else an empty
+   * string.
+   */
+  public static String noteOnFreeBytes(Path path) {
+    long free = existing(path).getUsableSpace();
+    return free < SCARCE_BYTES ? ""
+        : " (" + free + " bytes are free, so check the inodes with df -i, and the disk quotas)";
+  }
+
+  /** A file that could not be created reports no space, so this returns its nearest existing ancestor. */
+  private static File existing(Path path) {
+    Path parent = path.toAbsolutePath().getParent();
+    return parent == null || Files.exists(path) ? path.toFile() : existing(parent);
   }
 
   private static String words(IOException failure) {

@@ -31,6 +31,11 @@ class DiskTroubleTest {
   }
 
   @Test
+  void aLackOfSpaceDespiteFreeBytesPointsToInodesAndQuotas() {
+    assertThat(DiskTrouble.noteOnFreeBytes(directory.resolve("not/created"))).contains("df -i", "quotas");
+  }
+
+  @Test
   void aFileThatIsNamedLikeATroubleIsNone() {
     assertThat(DiskTrouble.of(new FileSystemException("/data/no space left/a", null, "Input/output error"), directory))
         .isEqualTo(DiskTrouble.BROKEN);

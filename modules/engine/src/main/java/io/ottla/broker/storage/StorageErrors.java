@@ -25,7 +25,8 @@ final class StorageErrors {
       return failure;
     }
     return switch (DiskTrouble.of(failure, path)) {
-      case NO_SPACE -> new StorageFullException("no disk space for " + operation, failure);
+      case NO_SPACE -> new StorageFullException(
+          "no disk space for " + operation + DiskTrouble.noteOnFreeBytes(path), failure);
       case NO_RESOURCES -> new StorageFullException(
           "no file descriptor or memory for " + operation + " (" + failure.getMessage() + "; check ulimit "
               + "-n)",
