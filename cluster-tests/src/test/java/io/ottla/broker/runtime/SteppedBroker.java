@@ -253,6 +253,12 @@ public final class SteppedBroker {
     store.checkpointHighWatermarks(marks);
     store.checkpointRecoveryPoints();
     record.checkpointTime(clock.trustedMs());
+    store.checkSpace(false);
+    try {
+      store.requireSpaceForAppends();
+    } catch (OttlaException _) {
+      // The following appends are rejected.
+    }
     manager.metadata().retryDeferred();
   }
 

@@ -14,7 +14,7 @@ class RunOptionsTest {
     assertThat(options.faults().stream().map(Implementations::name)).contains("KILL", "KILL_LEADER", "KILL_ACTIVE",
         "KILL_MANY", "KILL_ALL", "STOP", "TERM", "RESTART_ALL", "CUT", "LATE", "SLOW_DISK", "DISK_FULL", "FORCE_FAILS",
         "POWER_CUT", "WIPE", "FAILOVER", "KILL_STREAMS", "WIPE_STREAMS", "REASSIGN_INTERNAL", "BUCKET_HANGS",
-        "BUCKET_FAILS");
+        "BUCKET_FAILS", "LEADER_DISK_FULL");
   }
 
   @Test

@@ -53,7 +53,7 @@ final class DegradationSimulationTest {
         _ -> {
           assertThat(reasons).contains(FalseVerdicts.REASON);
           if (seeds.kind() == SeedRange.Kind.LARGE) {
-            assertThat(reasons).anyMatch(reason -> reason.startsWith("flushes"));
+            assertThat(reasons).anyMatch(reason -> reason.startsWith("flushes")).contains(Degrading.FULL_DISK);
           }
         });
   }

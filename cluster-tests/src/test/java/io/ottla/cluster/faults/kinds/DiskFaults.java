@@ -4,6 +4,7 @@ import io.ottla.broker.log.journal.CheckpointPolicy;
 import io.ottla.cluster.faults.CheckedRun;
 import io.ottla.cluster.faults.Fault;
 import io.ottla.cluster.faults.FaultContext;
+import io.ottla.cluster.kit.BrokerApi;
 import io.ottla.cluster.kit.InternalApi;
 import io.ottla.cluster.kit.Node;
 import io.ottla.cluster.kit.UnansweredException;
@@ -16,9 +17,11 @@ import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
+import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.Random;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Consumer;
 
 /** The faults of the nodes' disks. */
@@ -49,11 +52,7 @@ final class DiskFaults {
     public Optional<Active> inject(FaultContext context) {
       List<Node> victims = oneReady(context);
       victims.stream().filter(Node::isController).forEach(Node::mayEnd);
-      if (context.run().options().smallDisks) {
-        victims.forEach(DiskFaults::fillDisk);
-      } else {
-        apply(context, victims, new StorageFaults(false, 0, 0, false, true));
-      }
+      fill(context, victims);
       return hold(context, victims, node -> {
         freeDisk(node);
         if (node.isController()) {
@@ -62,6 +61,57 @@ final class DiskFaults {
           repair(context, node);
         }
       });
+    }
+  }
+
+  /** Fills the disk of a leader in a healthy cluster, and checks that the writes to its partition continue. */
+  static final class LeaderDiskFull implements Fault {
+    private static final String TOPIC = "orders";
+    private static final Duration LIMIT = Duration.ofSeconds(10);
+
+    @Override
+    public Optional<Active> inject(FaultContext context) {
+      if (!context.active().isEmpty()) {
+        return Optional.empty();
+      }
+      context.run().awaitHealthy();
+      BrokerApi api = context.cluster().api(context.run().broker(context.random()));
+      var topic = Waiting.until("the leaders", CheckedRun.DEADLINE, () -> api.describe(TOPIC), () -> "");
+      for (var partition : context.shuffled(topic.partitions())) {
+        List<Node> victims = context.one(node -> !node.isController() && node.id() == partition.leader());
+        if (!victims.isEmpty()) {
+          fill(context, victims);
+          awaitWrites(api, partition.number(), victims.getFirst());
+          return hold(context, victims, node -> {
+            freeDisk(node);
+            repair(context, node);
+          });
+        }
+      }
+      return Optional.empty();
+    }
+
+    /** Waits until another leader has committed a record of the workloads. */
+    private static void awaitWrites(BrokerApi api, int partition, Node full) {
+      long startNanos = System.nanoTime();
+      AtomicLong firstEnd = new AtomicLong(Long.MAX_VALUE);
+      if (!Waiting.holdsWithin(LIMIT, () -> {
+        if (api.describe(TOPIC).partitions().stream()
+            .anyMatch(one -> one.number() == partition && one.leader() == full.id())) {
+          return false;
+        }
+        long end = api.endOffset(TOPIC, partition);
+        return end > firstEnd.accumulateAndGet(end, Math::min);
+      })) {
+        throw new AssertionError("writes to " + TOPIC + "-" + partition + " did not continue within "
+            + LIMIT.toSeconds() + " s after the disk of " + full + " had filled");
+      }
+      CheckedRun.log("writes continued " + (System.nanoTime() - startNanos) / 1_000_000 + " ms after the disk filled");
+    }
+
+    @Override
+    public boolean appliesTo(CheckedRun run) {
+      return run.cluster().nodes().stream().anyMatch(node -> !node.isController());
     }
   }
 
@@ -162,6 +212,14 @@ final class DiskFaults {
   private static void restart(Node node) {
     node.kill();
     node.start();
+  }
+
+  private static void fill(FaultContext context, List<Node> victims) {
+    if (context.run().options().smallDisks) {
+      victims.forEach(DiskFaults::fillDisk);
+    } else {
+      apply(context, victims, new StorageFaults(false, 0, 0, false, true));
+    }
   }
 
   private static void fillDisk(Node node) {

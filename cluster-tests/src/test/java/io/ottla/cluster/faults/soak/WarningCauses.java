@@ -11,7 +11,7 @@ final class WarningCauses {
   static final String HEAP_PROBE = "HEAP_PROBE";
 
   private static final String KILLS = "KILL|KILL_LEADER|KILL_ACTIVE|KILL_MANY|KILL_ALL|FAILOVER|POWER_CUT|FORCE_FAILS"
-      + "|DISK_FULL|WIPE|DESTROY_BROKER|REASSIGN_INTERNAL";
+      + "|(LEADER_)?DISK_FULL|WIPE|DESTROY_BROKER|REASSIGN_INTERNAL";
   private static final String STARTS = KILLS + "|TERM|RESTART_ALL|ADD_BROKER|" + START;
   /** The faults that make a node unavailable or slow. */
   private static final String OUTAGES =
@@ -45,7 +45,7 @@ final class WarningCauses {
       new Rule("event=torn_tail_cut", KILLS),
       new Rule("event=stray_log_set_aside", STARTS),
       new Rule("event=broker_lost", "DESTROY_BROKER"),
-      new Rule("event=alarm kind=LOG_DIRECTORY_FULL|.*no disk space", "DISK_FULL"),
+      new Rule("event=alarm kind=LOG_DIRECTORY_FULL|.*no disk space", "(LEADER_)?DISK_FULL"),
       new Rule("event=(alarm kind=LOG_DIRECTORY_OFFLINE|broker_failed) ", "FORCE_FAILS"),
       // The thread raft-storage writes the log, and the thread raft writes the term and the vote.
       new Rule("event=controller_failed thread=raft(-storage)? ", "DISK_FULL|FORCE_FAILS"),
