@@ -242,11 +242,11 @@ groups:
           summary: A broker has not updated its copy of the metadata for 15 minutes. A quorum recovery from that copy would lose more changes.
           remedy: Check the free disk space, and search the broker's log for `event=metadata_image_not_written`.
       - alert: DiskFull
-        expr: min by (cluster, instance, dir) (ottla_log_dir_bytes{kind="free"} / ignoring (kind) ottla_log_dir_bytes{kind="total"}) < 0.05
+        expr: min by (cluster, instance, dir) (ottla_log_dir_bytes{kind="free"} / ignoring (kind) ottla_log_dir_bytes{kind="total"}) < 0.05 or ottla_log_dirs_full > 0
         for: 1m
         labels: {severity: page}
         annotations:
-          summary: A log directory has less than 5% free space. When the disk is full, its partitions reject writes.
+          summary: A log directory has less than 5% free space, or cannot be written. Its partitions reject writes unless enough other in-sync replicas have space.
           remedy: Reduce `retention.ms` or `retention.bytes` of the largest topics, or reassign partitions to other brokers. If a queue holds records back, also reduce `retention.queue.grace.ms`.
       - alert: DiskFills
         expr: >-

@@ -50,6 +50,10 @@ final class BrokerHealth {
       case FAILED -> Status.DOWN;
     }).withDetail("state", now.state().name());
     source.degradedReason().ifPresent(reason -> health.withDetail("degraded", reason));
+    List<String> full = source.fullLogDirs();
+    if (!full.isEmpty()) {
+      health.withDetail("fullLogDirs", full);
+    }
     source.addressProblem().ifPresent(problem -> health.withDetail("addressProblem", problem));
     source.levelProblem().ifPresent(problem -> health.withDetail("levelProblem", problem));
     List<String> diverged = source.divergedReplicas();
@@ -92,9 +96,11 @@ final class BrokerHealth {
   Health logDirs() {
     BrokerStatus now = source.status();
     List<String> hung = source.hungLogDirs();
-    Health.Builder health = Health
-        .status(!now.anyLogDirOnline() ? Status.DOWN : now.allLogDirsOnline() && hung.isEmpty() ? Status.UP : DEGRADED);
+    List<String> full = source.fullLogDirs();
+    boolean healthy = now.allLogDirsOnline() && hung.isEmpty() && full.isEmpty();
+    Health.Builder health = Health.status(!now.anyLogDirOnline() ? Status.DOWN : healthy ? Status.UP : DEGRADED);
     now.logDirs().forEach((path, online) -> health.withDetail(path, online ? "online" : "offline"));
+    full.forEach(path -> health.withDetail(path, "full"));
     hung.forEach(path -> health.withDetail(path, "hung"));
     return health.withDetail("logsRecovered", now.logsRecovered()).withDetail("logsFound", now.logsFound()).build();
   }
@@ -124,7 +130,7 @@ final class BrokerHealth {
   /**
    * Returns whether every replica has been in its ISR once since start-up, or ten minutes have passed. The result then
    * stays true, so that slow disks cannot later take all brokers out of service together. A replica whose partition has
-   * no leader cannot catch up, so it is ignored until a leader is elected.
+   * no leader cannot catch up, so it is ignored until a leader is elected. So is a replica on a full disk.
    */
   synchronized boolean isCaughtUp() {
     if (caughtUp) {

@@ -132,6 +132,12 @@ final class NodeHealth implements HealthSource {
   }
 
   @Override
+  public List<String> fullLogDirs() {
+    ReplicaManager manager = services.replicas();
+    return manager == null ? List.of() : manager.fullDirectories().values().stream().sorted().toList();
+  }
+
+  @Override
   public Optional<String> degradedReason() {
     return Degradation.of(catalog.image())
         .filter(verdict -> verdict.brokerId() == session.brokerId() && verdict.brokerEpoch() == session.brokerEpoch())

@@ -64,7 +64,7 @@ public final class BrokersCommand extends CommandGroup {
             broker.path("replicas").asInt());
       }
       table.printTo(console());
-      brokers.forEach(broker -> Maintenance.degradation(broker).ifPresent(console()::printErr));
+      brokers.forEach(broker -> Maintenance.warnings(broker).forEach(console()::printErr));
       if (console().terminals().out())
         printKafkaListeners(client.read("/ottla/v1/brokers", ClusterClient.JSON));
       return ExitCode.OK;

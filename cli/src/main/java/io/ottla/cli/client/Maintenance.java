@@ -9,6 +9,7 @@ import io.ottla.cli.terminal.Json;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /** A client for the REST API's administrative operations on topics, partitions and brokers. */
@@ -164,10 +165,17 @@ public final class Maintenance {
     return client.get(client.cluster() + "/brokers/-/status").path("data");
   }
 
-  /** Returns the sentence for an entry of {@link #brokers} if that broker is degraded. */
-  public static Optional<String> degradation(JsonNode broker) {
-    return Optional.ofNullable(broker.path("degraded_reason").textValue())
-        .map(reason -> "broker " + broker.path("broker_id").asInt() + " is degraded: " + reason);
+  /** Returns the warnings for an entry of {@link #brokers}. */
+  public static List<String> warnings(JsonNode broker) {
+    return warnings(broker.path("broker_id").asInt(), broker.path("degraded_reason"), broker.path("full_log_dirs"));
+  }
+
+  /** Returns a sentence if the broker is degraded, and one for each of its full log directories. */
+  public static List<String> warnings(int broker, JsonNode degradedReason, JsonNode fullLogDirs) {
+    return Stream.concat(
+        Stream.ofNullable(degradedReason.textValue()).map(reason -> "broker " + broker + " is degraded: " + reason),
+        fullLogDirs.valueStream().map(path -> "broker " + broker + " has a full log directory: " + path.asText()))
+        .toList();
   }
 
   /** Returns the impact of restarting a broker now, or empty if the broker does not exist. */

@@ -109,7 +109,7 @@ final class RemoteStatus {
     nodes.add(new Node(broker.path("broker_id").asInt(), "broker",
         broker.path("host").asText("?") + ":" + broker.path("port").asText("?"),
         state, state.equals("active")));
-    Maintenance.degradation(broker).ifPresent(warnings::add);
+    warnings.addAll(Maintenance.warnings(broker));
     replicas += broker.path("replicas").asInt();
     inSync += broker.path("in_sync").asInt();
   }

@@ -5,6 +5,7 @@ import io.ottla.cli.client.DivergedReplicas;
 import io.ottla.cli.client.HttpTransport;
 import io.ottla.cli.client.HttpTransport.Call;
 import io.ottla.cli.client.HttpTransport.Result;
+import io.ottla.cli.client.Maintenance;
 import io.ottla.cli.terminal.Json;
 import java.io.IOException;
 import java.net.URI;
@@ -47,8 +48,7 @@ public final class NodeProbe {
       return List.of();
     }
     return Stream.concat(
-        Stream.ofNullable(details.path("degraded").textValue())
-            .map(reason -> "broker " + node.id() + " is degraded: " + reason),
+        Maintenance.warnings(node.id(), details.path("degraded"), details.path("fullLogDirs")).stream(),
         Stream.concat(Stream.ofNullable(details.path("addressProblem").textValue()),
             DivergedReplicas.warning(node.id(), details.path("divergedReplicas"))))
         .toList();

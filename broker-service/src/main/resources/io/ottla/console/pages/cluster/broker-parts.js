@@ -27,6 +27,7 @@ import { bar } from './bar.js';
  * @property {number | null} kept_logs
  * @property {string | null} version
  * @property {string | null} degraded_reason
+ * @property {string[]} [full_log_dirs]
  * @property {Record<string, string>} kafka_listeners
  */
 
@@ -55,12 +56,15 @@ export function brokersQuery(host) {
 }
 
 /** @param {Broker} broker */
-export function brokerState({ state, reachable, degraded_reason }) {
+export function brokerState({ state, reachable, degraded_reason, full_log_dirs }) {
   if (state === 'SHUTTING_DOWN') {
     return badge('warn', 'Shutting down');
   }
   if (state !== 'ACTIVE') {
     return badge('bad', 'Fenced');
+  }
+  if (full_log_dirs?.length) {
+    return badge('warn', 'Disk full');
   }
   if (degraded_reason) {
     return badge('warn', 'Degraded');

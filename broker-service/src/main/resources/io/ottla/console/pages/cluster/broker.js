@@ -106,7 +106,10 @@ export default class BrokerPage extends Page {
   }
 
   /** @param {Broker} broker */
-  #advice({ broker_id, state, reachable, leaders, degraded_reason }) {
+  #advice({ broker_id, state, reachable, leaders, degraded_reason, full_log_dirs }) {
+    if (state === 'ACTIVE' && full_log_dirs?.length) {
+      return callout('warn', `This broker has no disk space in ${full_log_dirs.join(', ')}. Free or add disk space.`);
+    }
     if (degraded_reason) {
       return callout('warn', `This broker is degraded: ${degraded_reason}. The state ends once the broker is healthy.`);
     }

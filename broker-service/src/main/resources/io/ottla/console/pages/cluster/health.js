@@ -51,6 +51,7 @@ function problemsOf(
   const silentBrokers = brokers?.filter((one) => one.state === 'ACTIVE' && !one.reachable).length ?? 0;
   const silentControllers = quorum?.nodes.filter((node) => !node.reachable).length ?? 0;
   const degraded = brokers?.find((one) => one.degraded_reason);
+  const full = brokers?.find((one) => one.full_log_dirs?.length);
   const fullDisks = brokers?.filter(isDiskNearlyFull).length ?? 0;
   const keeping = brokers?.filter((one) => one.kept_logs) ?? [];
   const keptLogs = keeping.reduce((sum, one) => sum + (one.kept_logs ?? 0), 0);
@@ -80,6 +81,11 @@ function problemsOf(
       text: `${subject(under_min_isr, 'partition')} below the minimum ISR.`,
       href: 'partitions?problem=under_replicated',
       detail: 'Writes with acks=all fail until more replicas are in sync.',
+    },
+    full !== undefined && {
+      tone: 'warn',
+      text: `Broker ${full.broker_id} has no disk space in ${full.full_log_dirs?.join(', ')}.`,
+      href: `brokers/${full.broker_id}`,
     },
     degraded !== undefined && {
       tone: 'warn',

@@ -286,6 +286,12 @@ final class ApiServer {
     volatile int neverInSync;
     volatile boolean logDirOnline = true;
     volatile long heartbeatAgeMs = 10;
+    volatile List<String> fullLogDirs = List.of();
+
+    @Override
+    public List<String> fullLogDirs() {
+      return fullLogDirs;
+    }
 
     @Override
     public BrokerStatus status() {

@@ -205,7 +205,8 @@ class ConsoleMonitorApiTest {
         {'broker_id':1,'state':'ACTIVE','host':'broker-1','port':8081,'rack':null,'epoch':1,'leaders':4,'replicas':6,
         'diverged_replicas':[],
         'reachable':true,'log_bytes':10,'disk_total_bytes':100,'disk_usable_bytes':60,'heap_used_bytes':7,
-        'heap_max_bytes':9,'kept_logs':0,'version':null,'kafka_listeners':{},'degraded_reason':null}"""));
+        'heap_max_bytes':9,'kept_logs':0,'version':null,'kafka_listeners':{},'degraded_reason':null,
+        'full_log_dirs':[]}"""));
     assertThat(brokers.findValuesAsText("state")).containsExactly("ACTIVE", "ACTIVE", "ACTIVE", "FENCED");
     assertThat(brokers.findValuesAsText("reachable")).containsExactly("true", "true", "false", "false");
     assertThat(brokers.findValuesAsText("disk_usable_bytes")).containsExactly("60", "null", "null", "null");

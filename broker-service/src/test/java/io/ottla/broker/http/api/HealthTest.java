@@ -28,6 +28,7 @@ class HealthTest {
     HEALTH.state = BrokerState.RUNNING;
     HEALTH.logDirOnline = true;
     HEALTH.heartbeatAgeMs = 10;
+    HEALTH.fullLogDirs = List.of();
   }
 
   private static HttpResponse<String> management(String path) throws Exception {
@@ -57,6 +58,16 @@ class HealthTest {
     } finally {
       ApiServer.acceptTraffic(ReadinessState.ACCEPTING_TRAFFIC);
     }
+  }
+
+  @Test
+  void aFullLogDirectoryIsNamedAndLeavesTheBrokerReady() throws Exception {
+    HEALTH.fullLogDirs = List.of("/data");
+
+    assertThat(management("/actuator/health/logDirs").body()).contains("DEGRADED", "\"/data\":\"full\"");
+    HttpResponse<String> readiness = management("/actuator/health/readiness");
+    assertThat(readiness.statusCode()).isEqualTo(200);
+    assertThat(readiness.body()).contains("\"fullLogDirs\":[\"/data\"]");
   }
 
   @Test

@@ -39,6 +39,11 @@ public interface HealthSource {
     return List.of();
   }
 
+  /** Returns the sorted paths of the log directories that are full. */
+  default List<String> fullLogDirs() {
+    return List.of();
+  }
+
   /** Returns why the controller considers this broker degraded, if it does. */
   default Optional<String> degradedReason() {
     return Optional.empty();

@@ -60,6 +60,8 @@ public final class BrokerMetrics {
         from -> from.degradedReason().isPresent() ? 1 : 0);
     gauge("ottla.log.dirs.hung", "Log directories in which a file operation has been running for 5 s",
         from -> from.hungLogDirs().size());
+    gauge("ottla.log.dirs.full", "Log directories that lack disk space or inodes, or have reached a quota",
+        from -> from.fullLogDirs().size());
     delayed("fetch", BrokerActivity::waitingReads);
     delayed("produce", BrokerActivity::waitingWrites);
     gauge("ottla.clock.offset.seconds", "How far the system clock is ahead of most brokers' clocks or, after it has "

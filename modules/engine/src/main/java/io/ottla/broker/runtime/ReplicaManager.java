@@ -503,7 +503,7 @@ public final class ReplicaManager implements PartitionService, BrokerStates, Aut
     for (LocalReplica hosted : partitions.replicas()) {
       leaders += hosted.leads() ? 1 : 0;
       never += hosted.wasInSync() ? 0 : 1;
-      catchingUp += hosted.isCatchingUp() ? 1 : 0;
+      catchingUp += hosted.isCatchingUp() && !hosted.dir().store().isFull() ? 1 : 0;
     }
     return new Counts(partitions.count(), leaders, never, catchingUp, offline.count());
   }

@@ -16,9 +16,10 @@ import org.jspecify.annotations.Nullable;
  *
  * @param replicas the number of replicas that the broker holds or is about to hold
  * @param degraded why the broker is degraded, or null
+ * @param fullLogDirs the paths of the broker's full log directories
  */
 public record BrokerLoad(BrokerRegistration broker, boolean decommissioning, int replicas, int leaders, int inSync,
-    @Nullable String degraded) {
+    @Nullable String degraded, List<String> fullLogDirs) {
   /** The maximum number of partitions listed in a decommissioning report or a restart check. */
   public static final int MAX_LISTED = 50;
 
@@ -47,7 +48,7 @@ public record BrokerLoad(BrokerRegistration broker, boolean decommissioning, int
       inSync += share.inSync();
     }
     return new BrokerLoad(broker, image.isDecommissioning(broker.brokerId()), replicas, leaders, inSync,
-        Degradation.reasonOf(image, broker.brokerId()));
+        Degradation.reasonOf(image, broker.brokerId()), image.fullDirectories().pathsOf(broker.brokerId()));
   }
 
   static Decommission decommission(MetadataImage image, BrokerRegistration broker) {
@@ -78,9 +79,9 @@ public record BrokerLoad(BrokerRegistration broker, boolean decommissioning, int
       for (int number = 0; topic.shares().of(brokerId).inSync() > 0 && number < topic.partitions().size(); number++) {
         PartitionState state = topic.partitions().get(number);
         int minIsr = image.effectiveMinIsr(topic, state);
-        // A degraded broker may be unable to write, so a restart must not depend on it.
-        int left = (int) state.isr().stream().filter(id -> id != brokerId && image.isActive(id) && !image.isAvoided(id))
-            .count();
+        // A degraded or full broker may be unable to write, so a restart must not depend on it.
+        int left = (int) image.fullDirectories().withSpace(state.isr(), state).stream()
+            .filter(id -> id != brokerId && image.isActive(id) && !image.isAvoided(id)).count();
         if (state.isr().contains(brokerId) && left < minIsr) {
           int atBest = state.countedReplicas() - 1;
           boolean avoidable = atBest >= minIsr || (atBest == 0) != (left == 0);

@@ -42,7 +42,7 @@ public final class ClusterMonitor {
       boolean reachable, @Nullable Long logBytes,
       @Nullable Long diskTotalBytes, @Nullable Long diskUsableBytes, @Nullable Long heapUsedBytes,
       @Nullable Long heapMaxBytes, @Nullable Long keptLogs, @Nullable String version,
-      Map<String, String> kafkaListeners, @Nullable String degradedReason) {}
+      Map<String, String> kafkaListeners, @Nullable String degradedReason, List<String> fullLogDirs) {}
 
   public ClusterMonitor(AuthorizedAdmin cluster, NodeQueries nodes) {
     this.cluster = cluster;
@@ -96,6 +96,6 @@ public final class ClusterMonitor {
         measured.map(UsageResponse::diskUsableBytes).orElse(null),
         usage.map(UsageResponse::heapUsedBytes).orElse(null), usage.map(UsageResponse::heapMaxBytes).orElse(null),
         usage.map(UsageResponse::keptLogs).orElse(null), usage.map(UsageResponse::version).orElse(null),
-        kafkaListeners(Stream.of(broker)), load.degraded());
+        kafkaListeners(Stream.of(broker)), load.degraded(), load.fullLogDirs());
   }
 }

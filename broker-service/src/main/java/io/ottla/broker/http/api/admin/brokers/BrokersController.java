@@ -111,7 +111,7 @@ public final class BrokersController {
   @ApiDoc(example = """
       {'kind':'KafkaBrokerStatus','metadata':{'self':'/brokers/101/status','resource_name':'/broker=101/status'},
       'cluster_id':'c1','broker_id':101,'host':'localhost','port':8081,'rack':null,'state':'ACTIVE',
-      'decommission':null,'replicas':18,'leaders':6,'in_sync':18,'degraded_reason':null}""")
+      'decommission':null,'replicas':18,'leaders':6,'in_sync':18,'degraded_reason':null,'full_log_dirs':[]}""")
   record BrokerStatusResource(String kind, Metadata metadata, String clusterId, int brokerId,
       @Schema(description = HOST) @Nullable String host, @Schema(description = PORT) @Nullable Integer port,
       @Schema(description = RACK) @Nullable String rack,
@@ -119,7 +119,8 @@ public final class BrokersController {
       @Schema(description = "Null unless the broker is being decommissioned.") @Nullable DecommissionState decommission,
       @Schema(description = "The partitions that the broker holds or is about to hold.") int replicas,
       @Schema(description = "The partitions that the broker leads.") int leaders, int inSync,
-      @Schema(description = "Why an ACTIVE broker is much slower than the others.") @Nullable String degradedReason) {}
+      @Schema(description = "Why an ACTIVE broker is much slower than the others.") @Nullable String degradedReason,
+      @Schema(description = "The log directories that the broker last reported as full.") List<String> fullLogDirs) {}
 
   private static BrokerStatusResource resource(Resources at, BrokerLoad status) {
     BrokerResource broker = resource(at, status.broker());
@@ -129,6 +130,6 @@ public final class BrokersController {
     return new BrokerStatusResource("KafkaBrokerStatus", MaintenanceController.metadata(at, id, "/status"),
         at.clusterId(), id, broker.host(), broker.port(), broker.rack(), state,
         status.decommissioning() ? DecommissionState.of(status.replicas()) : null, status.replicas(), status.leaders(),
-        status.inSync(), status.degraded());
+        status.inSync(), status.degraded(), status.fullLogDirs());
   }
 }
