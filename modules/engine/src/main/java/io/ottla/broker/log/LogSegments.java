@@ -429,7 +429,8 @@ public final class LogSegments {
 
   /** Returns the {@code STORAGE_FULL} error for an operation that found no disk space and left the log unchanged. */
   public OttlaException full(StorageFullException e) {
-    return new OttlaException(ErrorCode.STORAGE_FULL, id() + ": " + e.getMessage());
+    return new OttlaException(ErrorCode.STORAGE_FULL, "partition " + id().partition() + " of topic '"
+        + directory.metadata().topicName() + "': " + e.getMessage());
   }
 
   /** Marks the log as failed after a storage error, and returns the exception to throw. */

@@ -10,6 +10,7 @@ import io.ottla.broker.replica.FetchDecision.Serve;
 import io.ottla.broker.replica.port.BrokerStates;
 import io.ottla.broker.replica.port.ReplicaAlarms.Kind;
 import io.ottla.common.error.ErrorCode;
+import io.ottla.common.error.OttlaException;
 import io.ottla.common.metadata.Degradation;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
@@ -137,7 +138,7 @@ public non-sealed class LeaderReplica implements ReplicaRole {
    *
    * @param acks 0, 1 or -1 (all)
    * @param nowMs the current time for record timestamps
-   * @throws io.ottla.common.error.OttlaException if the batch is invalid
+   * @throws OttlaException if the batch is invalid
    */
   public AppendDecision append(ByteBuffer batch, int acks, long nowMs) {
     return append(batch, acks, epoch -> context.log().appender().appendAsLeader(batch, epoch, nowMs));
@@ -167,7 +168,14 @@ public non-sealed class LeaderReplica implements ReplicaRole {
       return new AppendDecision.Rejected(ErrorCode.NOT_ENOUGH_REPLICAS,
           "in-sync replicas " + isr.committed() + " are fewer than min.insync.replicas=" + view.minIsr());
     }
-    AppendResult appended = write.apply(leaderEpoch());
+    AppendResult appended;
+    try {
+      appended = write.apply(leaderEpoch());
+    } catch (OttlaException e) {
+      // The log's message names the topic and the partition.
+      throw e.code() != ErrorCode.STORAGE_FULL ? e
+          : new OttlaException(e.code(), "broker " + context.brokerId() + " cannot write to " + e.getMessage());
+    }
     advanceHighWatermark();
     return new AppendDecision.Appended(appended.baseOffset(), appended.nextOffset(), leaderEpoch());
   }

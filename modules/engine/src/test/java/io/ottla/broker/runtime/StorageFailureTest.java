@@ -309,7 +309,10 @@ class StorageFailureTest {
       assertDone(append(host, partition));
       first.setRoom(40);
 
-      assertThat(error(append(host, partition))).isEqualTo(ErrorCode.STORAGE_FULL);
+      var rejected = append(host, partition);
+      assertThat(error(rejected)).isEqualTo(ErrorCode.STORAGE_FULL);
+      assertThat(rejected.join().toString())
+          .contains("broker 1 cannot write to partition " + partition + " of topic '");
       assertThat(replica(host, partition).logEndOffset()).isEqualTo(1);
       assertReadable(host, partition);
       assertDone(append(host, in(second).getFirst()));
