@@ -135,7 +135,16 @@ class FaultyFollowerIT {
     writesContinueWhile("each fsync takes 700 ms longer",
         () -> faults(sick, new StorageFaults(false, 0, 700, false, false)), healDisk);
     writesContinueWhile("the process hangs", sick::pause, sick::resume);
-    writesContinueWhile("the disk is full", () -> faults(sick, new StorageFaults(false, 0, 0, false, true)), healDisk);
+    Waiting.until("all replicas are in sync", LIMIT, () -> cluster.isInSync(SHARED));
+
+    // The controller removes a full follower within about a second, so a long delay is not expected.
+    beside = new Writer(BESIDE);
+    shared = new Writer(SHARED);
+    faults(sick, new StorageFaults(false, 0, 0, false, true));
+    Waiting.until("the full follower has left the ISR", LIMIT, () -> !cluster.isInSync(SHARED));
+    Waiting.pause(PHASE_MS);
+    healDisk.run();
+    finish("the disk is full", beside, shared);
     Waiting.until("all replicas are in sync", LIMIT, () -> cluster.isInSync(SHARED));
   }
 
