@@ -1,6 +1,7 @@
 package io.ottla.sim.cluster;
 
 import io.ottla.broker.log.MemoryDisk;
+import io.ottla.broker.runtime.SteppedBroker;
 import io.ottla.common.id.TopicIdPartition;
 import io.ottla.common.metadata.BrokerRegistration;
 import io.ottla.common.metadata.MetadataDelta;
@@ -17,7 +18,7 @@ import java.util.Random;
  */
 final class BrokerRestores {
   private static final long MS = 1000;
-  private static final long POLL_MS = 20;
+  private static final long POLL_MS = 5;
 
   private final SimCluster cluster;
   private final SeededRandom random;
@@ -32,7 +33,7 @@ final class BrokerRestores {
 
   /** Schedules the next copy and its restore. */
   void next() {
-    after(random.between(1, 600), () -> {
+    after(random.between(300, 1_500), () -> {
       if (random.chance(0.2)) {
         broker.leave();
         onceStopped(this::copy);
@@ -45,7 +46,7 @@ final class BrokerRestores {
   private void copy() {
     MemoryDisk copy = broker.disk().snapshot(new Random(random.nextLong()));
     cluster.note(broker.id(), "disk is copied while the broker is " + (broker.isUp() ? "running" : "stopped"));
-    after(random.between(20, 900), () -> stop(copy));
+    after(random.between(20, 400), () -> stop(copy));
   }
 
   /** The broker is electable afterwards only if the ISR is too small without it, so the others usually stop too. */
@@ -54,16 +55,20 @@ final class BrokerRestores {
     if (random.chance(0.8)) {
       cluster.brokers().stream().filter(other -> other != broker).forEach(other -> stop(other, clean));
     }
-    after(random.between(1, 300), () -> {
+    after(random.between(1, 100), () -> {
       stop(broker, clean);
       onceStopped(() -> restore(copy));
     });
   }
 
   private void stop(SimBroker one, boolean clean) {
+    SteppedBroker replicas = one.turns();
     if (clean) {
       one.leave();
-    } else if (one.isUp()) {
+    } else if (replicas != null && random.chance(0.8)) {
+      one.act(replicas::checkpoint); // a follower defends only the records below its stored high watermark
+    }
+    if (!clean && one.isUp()) {
       one.crash(false);
       cluster.restartSoon(one);
     }
@@ -73,6 +78,9 @@ final class BrokerRestores {
     if (copy.directoryId().equals(broker.disk().directoryId())) {
       broker.restoreDisk(copy);
       awaitsRegistration = true;
+      if (random.chance(0.8)) {
+        broker.start(); // the first ELR member to return is elected
+      }
     }
     next();
   }
