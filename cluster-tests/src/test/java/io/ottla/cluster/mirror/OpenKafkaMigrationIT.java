@@ -39,7 +39,7 @@ class OpenKafkaMigrationIT {
   @RegisterExtension
   static final ApacheKafka KAFKA = new ApacheKafka(1).with(SETTING, "true");
 
-  /** Its anonymous clients have no ACLs, and are not super users. */
+  /** Its anonymous clients are not super users, and have only an ACL to read the payments. */
   @RegisterExtension
   final ClusterHarness cluster = ClusterHarness.combined(1).withKafka().with("min.insync.replicas", "1")
       .with("authentication.mechanisms", "basic").with("allow.anonymous", "true").with("authorizer", "acl")
@@ -61,7 +61,7 @@ class OpenKafkaMigrationIT {
       admin.produce("payments", 0, 3, "paid");
       get(admin.admin()
           .createAcls(List.of(new AclBinding(new ResourcePattern(ResourceType.TOPIC, "payments", PatternType.LITERAL),
-              new AccessControlEntry("User:billing", "*", AclOperation.ALL, AclPermissionType.ALLOW))))
+              new AccessControlEntry("User:ANONYMOUS", "*", AclOperation.READ, AclPermissionType.ALLOW))))
           .all());
       MigrationGuideIT.prepare(guide, home, KAFKA, mirrors, NAME);
 
@@ -78,7 +78,8 @@ class OpenKafkaMigrationIT {
           .hasRootCauseInstanceOf(TopicAuthorizationException.class);
       assertThat(inOttla.committed("shop", "orders").offset()).isEqualTo(2);
       work(inOttla, 3);
-      assertThatThrownBy(() -> inOttla.records("payments")).hasRootCauseInstanceOf(TopicAuthorizationException.class);
+      assertThatThrownBy(() -> inOttla.produce("payments", 0, 1, "unpaid"))
+          .hasRootCauseInstanceOf(TopicAuthorizationException.class);
 
       guide.nextIn(SECTION);
       work(inKafka, 3);
