@@ -11,6 +11,7 @@ import io.ottla.common.wire.broker.DiskReport.Disk;
 import io.ottla.controller.control.balance.BalanceSettings;
 import java.util.HashMap;
 import java.util.Map;
+import java.util.Optional;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
@@ -88,17 +89,27 @@ final class DiskBudget {
 
   /** Counts an added replica. If the replica does not fit, {@link #requireNoShortage} throws. */
   void add(int brokerId, long bytes) {
+    recordShortage(brokerId, bytes);
+    incoming.merge(brokerId, bytes, Long::sum);
+  }
+
+  /** Records the missing bytes if a replica does not fit. */
+  void recordShortage(int brokerId, long bytes) {
     String shortage = shortage(brokerId, bytes, false);
     if (shortage != null) {
       shortages.put(brokerId, shortage);
     }
-    incoming.merge(brokerId, bytes, Long::sum);
+  }
+
+  /** Returns the message for the first broker with a recorded shortage. */
+  Optional<String> firstShortage() {
+    return shortages.values().stream().findFirst();
   }
 
   void requireNoShortage(ErrorCode code) {
-    if (!shortages.isEmpty()) {
-      throw code.exception(shortages.values().iterator().next());
-    }
+    firstShortage().ifPresent(shortage -> {
+      throw code.exception(shortage);
+    });
   }
 
   /** Returns the error message if a replica does not fit, or else null. */

@@ -6,8 +6,12 @@ import io.ottla.common.metadata.MetadataImage;
 import io.ottla.common.metadata.MetadataRecord;
 import io.ottla.common.metadata.PartitionState;
 import io.ottla.common.metadata.TopicImage;
+import java.util.HashSet;
 import java.util.List;
+import java.util.Set;
 import java.util.function.Supplier;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * The active controller's background tasks for reassignments: completing them, and starting new ones to drain brokers
@@ -15,7 +19,11 @@ import java.util.function.Supplier;
  * after an entry that could have created work for it. This class is not thread-safe.
  */
 final class ReassignmentTasks {
+  private static final Logger LOG = LoggerFactory.getLogger(ReassignmentTasks.class);
+
   private final int maxEntryRecords;
+  /** The tasks whose last scan has found a copy that lacks disk space. */
+  private final Set<String> awaitingSpace = new HashSet<>();
   private boolean completionsMayBeDue = true;
   private boolean drainMayBeDue = true;
   private boolean growthMayBeDue = true;
@@ -82,7 +90,9 @@ final class ReassignmentTasks {
     if (!drainMayBeDue) {
       return List.of();
     }
-    List<MetadataRecord> due = Decommissioning.next(image, new BoundedEntry(maxEntryRecords), budget.get());
+    DiskBudget space = budget.get();
+    List<MetadataRecord> due = Decommissioning.next(image, new BoundedEntry(maxEntryRecords), space);
+    logShortage("decommissioning", space);
     drainMayBeDue = !due.isEmpty();
     return due;
   }
@@ -94,8 +104,19 @@ final class ReassignmentTasks {
     }
     List<TopicImage> topics = MissingReplicas.topics(image);
     replicasAreMissing = !topics.isEmpty();
-    List<MetadataRecord> due = MissingReplicas.next(image, topics, new BoundedEntry(maxEntryRecords), budget.get());
+    DiskBudget space = budget.get();
+    List<MetadataRecord> due = MissingReplicas.next(image, topics, new BoundedEntry(maxEntryRecords), space);
+    logShortage("missing_replicas", space);
     growthMayBeDue = !due.isEmpty();
     return due;
+  }
+
+  /** Logs one warning when a task starts to wait for disk space. No request is in progress that could report it. */
+  private void logShortage(String task, DiskBudget space) {
+    space.firstShortage().ifPresentOrElse(reason -> {
+      if (awaitingSpace.add(task)) {
+        LOG.warn("event=copies_await_space task={} reason=\"{}\"", task, reason);
+      }
+    }, () -> awaitingSpace.remove(task));
   }
 }

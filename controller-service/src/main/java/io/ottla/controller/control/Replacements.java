@@ -65,6 +65,8 @@ final class Replacements {
       if (leaving.contains(replaced.get(at))) {
         Optional<BrokerRegistration> chosen = choose(topic, given, replaced, leaving, fits);
         if (chosen.isEmpty()) {
+          candidates.stream().map(BrokerRegistration::brokerId).filter(id -> !replaced.contains(id))
+              .forEach(id -> budget.recordShortage(id, bytes));
           return Optional.empty();
         }
         replaced.set(at, chosen.get().brokerId());

@@ -2,6 +2,10 @@ package io.ottla.controller.control;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import ch.qos.logback.classic.Level;
+import ch.qos.logback.classic.Logger;
+import ch.qos.logback.classic.spi.ILoggingEvent;
+import ch.qos.logback.core.read.ListAppender;
 import io.ottla.common.metadata.PartitionState;
 import io.ottla.common.wire.admin.DecommissionBrokerRequest;
 import io.ottla.common.wire.admin.RaiseReplicationFactorRequest;
@@ -12,8 +16,10 @@ import io.ottla.common.wire.broker.DiskReport.Disk;
 import io.ottla.common.wire.broker.DiskReport.LogSize;
 import java.util.List;
 import java.util.UUID;
+import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
+import org.slf4j.LoggerFactory;
 
 /** Broker 1 holds two partitions of 70 MB. Broker 2 has space for both, and broker 3 for one. */
 class DiskBudgetTest {
@@ -21,6 +27,21 @@ class DiskBudgetTest {
 
   private final TestCluster cluster = TestCluster.withBrokers(3);
   private final UUID topic = cluster.topic("orders", List.of(List.of(1), List.of(1)));
+  private final Logger logger = (Logger) LoggerFactory.getLogger(ReassignmentTasks.class);
+  private final ListAppender<ILoggingEvent> lines = new ListAppender<>();
+
+  @BeforeEach
+  void captureLog() {
+    lines.start();
+    logger.addAppender(lines);
+    logger.setLevel(Level.WARN);
+  }
+
+  @AfterEach
+  void releaseLog() {
+    logger.detachAppender(lines);
+    logger.setLevel(null);
+  }
 
   @BeforeEach
   void reportDisks() {
@@ -78,6 +99,31 @@ class DiskBudgetTest {
 
     reportEmpty(3, 200);
     assertThat(replicasOn(3)).isEqualTo(2);
+  }
+
+  @Test
+  void growthThatWaitsForADiskWithOtherFilesIsLoggedOnce() {
+    reportEmpty(3, 1_000);
+    raise(3);
+    for (int i = 0; i < 3; i++) {
+      report(3, new DiskReport(1_000 * MB, 850 * MB, 0, List.of(), 0));
+      assertThat(replicasOn(3)).isZero();
+    }
+    reportEmpty(3, 1_000);
+    assertThat(replicasOn(3)).isEqualTo(2);
+
+    assertThat(lines.list).singleElement().extracting(ILoggingEvent::getFormattedMessage).asString()
+        .contains("event=copies_await_space task=missing_replicas", "Broker 3 lacks 120000000 bytes");
+  }
+
+  @Test
+  void decommissioningThatWaitsForSpaceIsLogged() {
+    cluster.run(cluster.control.administer(new DecommissionBrokerRequest(1, false)));
+    reportEmpty(2, 50);
+    assertThat(replicasOn(1)).isEqualTo(1);
+
+    assertThat(lines.list).singleElement().extracting(ILoggingEvent::getFormattedMessage).asString()
+        .contains("event=copies_await_space task=decommissioning", "Broker 2 lacks 30000000 bytes");
   }
 
   @Test

@@ -45,7 +45,7 @@ final class WarningCauses {
       new Rule("event=torn_tail_cut", KILLS),
       new Rule("event=stray_log_set_aside", STARTS),
       new Rule("event=broker_lost", "DESTROY_BROKER"),
-      new Rule("event=alarm kind=LOG_DIRECTORY_FULL|.*no disk space", "(LEADER_)?DISK_FULL"),
+      new Rule("event=(alarm kind=LOG_DIRECTORY_FULL|copies_await_space)|.*no disk space", "(LEADER_)?DISK_FULL"),
       new Rule("event=(alarm kind=LOG_DIRECTORY_OFFLINE|broker_failed) ", "FORCE_FAILS"),
       // The thread raft-storage writes the log, and the thread raft writes the term and the vote.
       new Rule("event=controller_failed thread=raft(-storage)? ", "DISK_FULL|FORCE_FAILS"),
