@@ -28,7 +28,7 @@ final class WarningCauses {
       new Rule(
           "event=(stall|balance_paused|peer_unreachable|controller_unreachable|broker_fenced|broker_degraded"
               + "|partitions_offline|leadership_resigned|markers_delayed|change_not_applied_everywhere"
-              + "|producer_ids_not_given) ",
+              + "|producer_ids_not_given|lease_expired) ",
           OUTAGES),
       new Rule("event=metadata_answer_refused reason=\"commit index \\d+ is behind", OUTAGES),
       new Rule("event=kafka_connection_closed reason=metadata_failed", OUTAGES),
