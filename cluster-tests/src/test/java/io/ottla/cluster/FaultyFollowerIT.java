@@ -30,6 +30,8 @@ class FaultyFollowerIT {
   private static final int PHASE_MS = Integer.getInteger("ottla.sick.seconds", Latency.BENCHMARK ? 10 : 2) * 1_000;
   /** Each fault delays a write that needs the follower by more than this. */
   private static final long DELAYED_MS = 500;
+  /** The default of {@code replica.lag.time.max.ms}. */
+  private static final long LAG_TIME_MS = 10_000;
   /** If both partitions waited for the follower, their writes would complete at about the same rate. */
   private static final int OVERTAKING_WRITES = 10;
 
@@ -106,6 +108,19 @@ class FaultyFollowerIT {
     assertThat(overtaken).as("only the shared partition waits while %s", fault).isTrue();
   }
 
+  /** The controller removes a full follower from the ISR, so no write waits for the leader to notice its lag. */
+  private void writesContinueWithFullDisk(Node follower) throws InterruptedException {
+    Waiting.until("all replicas are in sync", LIMIT, () -> cluster.isInSync(SHARED));
+    Writer beside = new Writer(BESIDE);
+    Writer shared = new Writer(SHARED);
+    faults(follower, new StorageFaults(false, 0, 0, false, true));
+    Waiting.until("the full follower has left the ISR", LIMIT, () -> !cluster.isInSync(SHARED));
+    Waiting.pause(PHASE_MS);
+    long longest = finish("the disk is full", beside, shared); // the last writes must complete before the disk heals
+    faults(follower, StorageFaults.NONE);
+    assertThat(longest).as("the longest write while the disk is full").isLessThan(LAG_TIME_MS);
+  }
+
   /** Stops the writers, and returns the longest write to the shared partition. */
   private static long finish(String phase, Writer beside, Writer shared) throws InterruptedException {
     Latency.report(LATENCY, beside.worst());
@@ -135,16 +150,7 @@ class FaultyFollowerIT {
     writesContinueWhile("each fsync takes 700 ms longer",
         () -> faults(sick, new StorageFaults(false, 0, 700, false, false)), healDisk);
     writesContinueWhile("the process hangs", sick::pause, sick::resume);
-    Waiting.until("all replicas are in sync", LIMIT, () -> cluster.isInSync(SHARED));
-
-    // The controller removes a full follower within about a second, so a long delay is not expected.
-    beside = new Writer(BESIDE);
-    shared = new Writer(SHARED);
-    faults(sick, new StorageFaults(false, 0, 0, false, true));
-    Waiting.until("the full follower has left the ISR", LIMIT, () -> !cluster.isInSync(SHARED));
-    Waiting.pause(PHASE_MS);
-    healDisk.run();
-    finish("the disk is full", beside, shared);
+    writesContinueWithFullDisk(sick);
     Waiting.until("all replicas are in sync", LIMIT, () -> cluster.isInSync(SHARED));
   }
 
