@@ -42,6 +42,7 @@ class StalledPartitionIT {
       Files.createFile(KAFKA.logDirectory(1).resolve("keys-0/%020d.log".formatted(11)));
       KAFKA.start(1);
       kafka.commit("cache", "keys", new OffsetAndMetadata(11));
+      kafka.commit("tried", "keys", new OffsetAndMetadata(2));
       mirrors.writeSource("old", "bootstrap.servers=" + KAFKA.bootstrapServers());
       mirrors.put("move", "old", "keys", "orders");
 
@@ -92,7 +93,11 @@ class StalledPartitionIT {
     operator.run(promote + " --dry-run");
     assertThat(ottla.ends("keys")).containsExactly(10L);
 
-    assertThat(operator.run(promote)).contains("left behind [empty_end:keys-0]");
+    ottla.commit("tried", "keys", new OffsetAndMetadata(5));
+    assertThat(operator.attempt(promote).err()).contains("obstacle [group:tried]");
+    assertThat(ottla.ends("keys")).as("a blocked promotion skips nothing").containsExactly(10L);
+
+    assertThat(operator.run(promote + " --accept group:tried")).contains("left behind [empty_end:keys-0]");
     assertThat(ottla.ends("keys")).containsExactly(11L);
     assertThat(ottla.committed("cache", "keys").offset()).isEqualTo(11);
     assertThat(ottla.records("keys")).hasSize(10);

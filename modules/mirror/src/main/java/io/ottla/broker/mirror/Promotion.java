@@ -85,7 +85,7 @@ final class Promotion {
     SourceMetadata metadata = synchronizer.exclusively(remainingMs(), steps -> syncTopics(source, steps));
     Map<String, List<Long>> first = highWatermarks(source, metadata);
     long readAtMs = services.clock().millis();
-    awaitCopies(first, readAtMs);
+    awaitCopies(first, readAtMs, false);
     long quietMs = readAtMs + QUIET_MS - services.clock().millis();
     if (quietMs > remainingMs()) {
       block("timeout_ms is too short: the source must be unchanged for 2 s.");
@@ -94,7 +94,15 @@ final class Promotion {
       deadlineMs = Math.max(deadlineMs, services.clock().millis() + REPORT_MS);
     }
     Futures.sleep(Math.max(0, quietMs));
-    var _ = synchronizer.exclusively(remainingMs(), steps -> finish(source, steps, first));
+    if (!request.dryRun() && !isBlocked() && found.values().stream().anyMatch(one -> one.kind() == Kind.EMPTY_END)) {
+      // A skip cannot be undone, so all checks precede it. They run again, because it can raise group offsets.
+      var _ = synchronizer.exclusively(remainingMs(), steps -> finish(source, steps, first, false));
+      if (isBlocked()) {
+        return;
+      }
+      awaitCopies(first, readAtMs, true);
+    }
+    var _ = synchronizer.exclusively(remainingMs(), steps -> finish(source, steps, first, !request.dryRun()));
   }
 
   private SourceMetadata syncTopics(Source source, Synchronizer.Steps steps) {
@@ -128,7 +136,7 @@ final class Promotion {
   }
 
   /** A promotion that is already blocked waits only for the quiet period, so that its report comes early. */
-  private void awaitCopies(Map<String, List<Long>> ends, long readAtMs) {
+  private void awaitCopies(Map<String, List<Long>> ends, long readAtMs, boolean maySkip) {
     while (true) {
       checkState();
       long readAgoMs = services.clock().millis() - readAtMs;
@@ -136,7 +144,7 @@ final class Promotion {
       List<Obstacle> obstacles = healthy().stream().flatMap(topic -> SwitchRules
           .ofProgress(topic, ends.getOrDefault(topic.topic(), List.of()), status, readAgoMs).stream()).toList();
       boolean isClear = obstacles.stream().noneMatch(acceptance::blocks);
-      boolean isSkipping = isClear && !isBlocked() && !request.dryRun() && skipEmptyEnds(obstacles, status);
+      boolean isSkipping = maySkip && isClear && !isBlocked() && skipEmptyEnds(obstacles, status);
       if ((isClear && !isSkipping) || remainingMs() < POLL_MS || services.view().stopped()
           || (readAgoMs >= QUIET_MS && isBlocked())) {
         add(obstacles);
@@ -168,7 +176,7 @@ final class Promotion {
     return !ends.isEmpty();
   }
 
-  private boolean finish(Source source, Synchronizer.Steps steps, Map<String, List<Long>> first) {
+  private boolean finish(Source source, Synchronizer.Steps steps, Map<String, List<Long>> first, boolean mayCommit) {
     SourceMetadata metadata = syncTopics(source, steps);
     MirrorStatus copies = services.status(image(), request.mirror());
     add(healthy().stream().flatMap(
@@ -182,7 +190,7 @@ final class Promotion {
     if (!synchronizer.isActive()) {
       block("Another broker has taken over the synchronization. Retry the request.");
     }
-    if (!request.dryRun() && !isBlocked()) {
+    if (mayCommit && !isBlocked()) {
       commit(second);
       steps.sourceEnds().putAll(second);
     }
