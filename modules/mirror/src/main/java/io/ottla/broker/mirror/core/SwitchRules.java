@@ -67,9 +67,14 @@ public final class SwitchRules {
       long readAgoMs) {
     List<Obstacle> obstacles = new ArrayList<>();
     for (int number = 0; number < sourceEnds.size(); number++) {
-      Cause cause = causeOf(status.partition(topic.topicId(), number), sourceEnds.get(number), readAgoMs);
+      BrokerStatus.Partition partition = status.partition(topic.topicId(), number);
+      Cause cause = causeOf(partition, sourceEnds.get(number), readAgoMs);
       if (cause != null) {
         obstacles.add(ofPartition(cause.kind(), topic.topic(), number, cause.message()));
+        if (cause.kind() == Kind.EMPTY_END && partition != null && partition.openTransaction() != null) {
+          obstacles.add(
+              ofPartition(Kind.TRANSACTION, topic.topic(), number, openTransaction(partition, sourceEnds.get(number))));
+        }
       }
     }
     return obstacles;
@@ -97,10 +102,13 @@ public final class SwitchRules {
     if (status.checkedAgoMs() == null || status.checkedAgoMs() > readAgoMs) {
       return new Cause(Kind.PARTITION, "The partition has not passed the overlap check.");
     }
-    return status.endOffset() >= sourceEnd ? null
-        : new Cause(Kind.TRANSACTION, "The source has an open transaction at offset " + status.openTransaction()
-            + ", so no record from there to its end at " + sourceEnd + " is copied, even if it is not part of the "
-            + "transaction. Commit or abort the transaction in the source.");
+    return status.endOffset() >= sourceEnd ? null : new Cause(Kind.TRANSACTION, openTransaction(status, sourceEnd));
+  }
+
+  private static String openTransaction(BrokerStatus.Partition status, long sourceEnd) {
+    return "The source has an open transaction at offset " + status.openTransaction()
+        + ", so no record from there to its end at " + sourceEnd + " is copied, even if it is not part of the "
+        + "transaction. Commit or abort the transaction in the source.";
   }
 
   public static Obstacle ofPartition(Kind kind, String topic, int number, String message) {

@@ -109,6 +109,12 @@ class MirrorRulesTest {
   }
 
   @Test
+  void anEmptyEndDoesNotHideALaterTransaction() {
+    assertThat(obstacles(new BrokerStatus.Partition(TOPIC.topicId(), 0, 0, 6L, 508L, 0L, 0L, 0L, false, null, null, 7L,
+        6L))).map(Obstacle::id).containsExactly("empty_end:orders-0", "transaction:orders-0");
+  }
+
+  @Test
   void theStableLagIsUnknownDuringAnOutage() {
     assertThat(behind(6, 0, 0, 7).stableLag()).isEqualTo(1);
     assertThat(behind(7, 0, 20_000, 7).stableLag()).isNull();
