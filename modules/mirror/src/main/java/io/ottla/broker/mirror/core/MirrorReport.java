@@ -8,6 +8,7 @@ import io.ottla.common.metadata.mirror.MirrorTopic;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 import java.util.SortedMap;
 import java.util.TreeMap;
@@ -38,8 +39,16 @@ public record MirrorReport(Mirror mirror, @Nullable String error, List<BrokerSta
             : mirrored(topic, TopicImage.partitionCount(image.topic(topic.topicId()).orElse(null)), status,
                 warnings(image, topic, sync))));
     String error = status.sync() == null ? "The broker that synchronizes the mirror has not responded." : sync.error();
-    List<Obstacle> uncopied = sync.uncopied().stream().filter(entry -> entry.kind() != Obstacle.Kind.TOPIC
-        || UncopiedTopics.lacks(image, mirror, entry.name())).toList();
+    // These conflicts have ended since the last round. The error makes a client wait for the next one.
+    Map<String, Obstacle> pending = new TreeMap<>();
+    sync.conflicts().stream().filter(name -> UncopiedTopics.lacks(image, mirror, name) && image.topic(name).isEmpty())
+        .map(UncopiedTopics::pending).forEach(entry -> pending.put(entry.id(), entry));
+    if (error == null && !pending.isEmpty()) {
+      error = pending.values().iterator().next().message();
+    }
+    List<Obstacle> uncopied = sync.uncopied().stream()
+        .filter(entry -> entry.kind() != Obstacle.Kind.TOPIC || UncopiedTopics.lacks(image, mirror, entry.name()))
+        .map(entry -> pending.getOrDefault(entry.id(), entry)).toList();
     return new MirrorReport(mirror, error, sync.skippedGroups(), uncopied, List.copyOf(topics.values()));
   }
 

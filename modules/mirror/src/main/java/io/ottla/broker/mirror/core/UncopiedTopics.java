@@ -9,6 +9,8 @@ import java.util.stream.Stream;
 
 /** Finds the topics that a mirror's patterns match, but that have no copy. */
 public final class UncopiedTopics {
+  private static final String NOT_YET = "The mirror has not created it yet.";
+
   private UncopiedTopics() {
   }
 
@@ -22,9 +24,17 @@ public final class UncopiedTopics {
     return Stream.of(inSource.stream(), problems.keySet().stream(),
         mirror.topics().stream().filter(pattern -> !Mirror.isPrefix(pattern))).flatMap(names -> names)
         .filter(name -> lacks(image, mirror, name)).distinct().sorted()
-        .map(name -> Obstacle.Kind.TOPIC.of(name, "Topic " + name + " is not copied. "
-            + problems.getOrDefault(name, cause(image, mirror, name, inSource.contains(name)))))
+        .map(name -> entry(name, problems.getOrDefault(name, cause(image, mirror, name, inSource.contains(name)))))
         .toList();
+  }
+
+  /** Returns the entry for a topic that a later synchronization will create. */
+  static Obstacle pending(String name) {
+    return entry(name, NOT_YET);
+  }
+
+  private static Obstacle entry(String name, String cause) {
+    return Obstacle.Kind.TOPIC.of(name, "Topic " + name + " is not copied. " + cause);
   }
 
   static boolean lacks(MetadataImage image, Mirror mirror, String topic) {
@@ -40,6 +50,6 @@ public final class UncopiedTopics {
     }
     return image.topic(name).isPresent()
         ? "This cluster already has a topic of that name. Delete or attach the local topic, or exclude it."
-        : "The mirror has not created it yet.";
+        : NOT_YET;
   }
 }

@@ -70,6 +70,17 @@ class SwitchReportTest {
   }
 
   @Test
+  void aConflictWhoseLocalTopicIsDeletedAwaitsTheNextRound() {
+    BrokerStatus.Sync last = new BrokerStatus.Sync(null, List.of("orders"), Map.of(), List.of(), Map.of(),
+        List.of(Kind.TOPIC.of("orders", "This cluster already has a topic of that name.")));
+    MirrorStatus status = new MirrorStatus(Map.of(), last);
+    MirrorReport report = MirrorReport.of(MetadataImage.EMPTY, mirror(List.of("*"), List.of()), status);
+    assertThat(report.error()).as("a watch waits during an error").contains("orders", "not created it yet");
+    assertThat(report.uncopied()).map(Obstacle::message).containsExactly(report.error());
+    assertThat(MirrorReport.of(MetadataImage.EMPTY, mirror(List.of("*"), List.of("orders")), status).error()).isNull();
+  }
+
+  @Test
   void aTopicWithTwoUnderscoresIsCopiedIfItIsNamedAndNotInternal() {
     Mirror mirror = mirror(List.of("*", "__connect_offsets", "__consumer*"), List.of());
     MirrorChecks.validate(mirror);
