@@ -9,6 +9,7 @@ import io.ottla.common.metadata.ConfigResource;
 import io.ottla.common.metadata.InternalTopic;
 import io.ottla.common.metadata.MetadataImage;
 import io.ottla.common.metadata.MetadataRecord;
+import io.ottla.common.metadata.mirror.AwaitedQueues;
 import io.ottla.common.metadata.queue.QueueDefinition;
 import io.ottla.common.metadata.queue.QueueKind;
 import io.ottla.common.metadata.queue.QueueOwner;
@@ -62,6 +63,7 @@ final class QueueControl {
     requireWithinLimits(image, next);
     List<MetadataRecord> records = new ArrayList<>(topics.createInternal(image, InternalTopic.QUEUES).records());
     records.add(new MetadataRecord.QueueRecord(next));
+    records.addAll(AwaitedQueues.recordsOfQueue(image, next));
     return accept(image, records);
   }
 

@@ -12,6 +12,9 @@ import io.ottla.common.metadata.mirror.AwaitedQueues;
 import io.ottla.common.metadata.mirror.Mirror;
 import io.ottla.common.metadata.mirror.MirrorImage;
 import io.ottla.common.metadata.mirror.MirrorTopic;
+import io.ottla.common.metadata.queue.QueueDefinition;
+import io.ottla.common.metadata.queue.QueueSettings;
+import io.ottla.common.wire.admin.AlterQueueRequest;
 import io.ottla.common.wire.admin.CreatePartitionsRequest;
 import io.ottla.common.wire.admin.DeleteTopicRequest;
 import io.ottla.common.wire.admin.MirrorChecks;
@@ -172,6 +175,29 @@ class MirrorControlTest {
     assertThat(AwaitedQueues.of(on.image(), "back")).isEqualTo(AwaitedQueues.UNKNOWN);
     on.send(new MirrorRequest.Sync("m", "back", id, SOURCE_ID, 0, Map.of(), 7, 0));
     assertThat(AwaitedQueues.of(on.image(), "back")).isZero();
+  }
+
+  private void alterQueue(AlterQueueRequest.Action action, int id, int revision, String start) {
+    on.send(new AlterQueueRequest(action, "shop.jobs",
+        new QueueDefinition("q" + id, new UUID(5, id), revision, state("shop.jobs").topicId(), 0, start, 0, List.of(),
+            new QueueSettings(30_000, 5, List.of(0L), null, 2000), null)));
+  }
+
+  private boolean awaitsQueues() {
+    return AwaitedQueues.areMissing(on.image(), on.image().topic("shop.jobs").orElseThrow());
+  }
+
+  @Test
+  void theHoldDoesNotResumeOnceAllQueuesAreRestored() {
+    on.send(new MirrorRequest.Sync("m", "shop.jobs", null, SOURCE_ID, 2, Map.of(), 7, 1));
+    alterQueue(AlterQueueRequest.Action.PUT, 1, 1, "earliest");
+    change("shop.jobs", Action.FAILOVER);
+    alterQueue(AlterQueueRequest.Action.PUT, 1, 2, "earliest");
+    assertThat(awaitsQueues()).as("a local queue is not a restored one").isTrue();
+
+    alterQueue(AlterQueueRequest.Action.PUT, 2, 1, QueueDefinition.RESTORE);
+    alterQueue(AlterQueueRequest.Action.DELETE, 2, 1, QueueDefinition.RESTORE);
+    assertThat(awaitsQueues()).isFalse();
   }
 
   @Test

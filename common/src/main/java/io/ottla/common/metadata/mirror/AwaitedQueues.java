@@ -7,6 +7,8 @@ import io.ottla.common.metadata.MetadataRecord.ConfigRecord;
 import io.ottla.common.metadata.TopicImage;
 import io.ottla.common.metadata.queue.QueueDefinition;
 import java.util.List;
+import java.util.Optional;
+import java.util.stream.Stream;
 
 /**
  * A placeholder for the retention holds of a source's queues and subscriptions, which a mirror does not copy. The topic
@@ -55,6 +57,16 @@ public final class AwaitedQueues {
     long awaited = of(image, topic.name());
     return awaited == 0 ? List.of()
         : recordsOf(image, topic.name(), Math.clamp(awaited + holders(image, topic).size(), 0, UNKNOWN));
+  }
+
+  /** Returns the records that end the holds that a queue completes, so that no later deletion resumes them. */
+  public static List<MetadataRecord> recordsOfQueue(MetadataImage image, QueueDefinition queue) {
+    Optional<TopicImage> deadLetters = Optional.ofNullable(queue.settings().deadLetterTopic()).flatMap(image::topic);
+    return Stream.concat(image.topic(queue.topicId()).stream(), deadLetters.stream())
+        .filter(topic -> queue.holdsRetention() && image.mirrors().mirrored(topic.id()) == null)
+        .filter(topic -> of(image, topic.name()) <= 1
+            + holders(image, topic).stream().filter(other -> !other.queueId().equals(queue.queueId())).count())
+        .flatMap(topic -> recordsOf(image, topic.name(), 0).stream()).toList();
   }
 
   /** Returns the local queues for which the topic's retention and compaction wait. */
