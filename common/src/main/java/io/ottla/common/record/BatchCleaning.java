@@ -28,8 +28,8 @@ public final class BatchCleaning {
   }
 
   /**
-   * Returns the placeholder that a read returns for transaction markers and aborted records. Only a mirror stores
-   * it. It differs from a {@link #vacancy} only in its base timestamp.
+   * Returns the placeholder that a read returns for transaction markers and aborted records. Only a mirror and a
+   * restore store it. It differs from a {@link #vacancy} only in its base timestamp.
    */
   public static ByteBuffer hidden(long baseOffset, long lastOffset, int leaderEpoch) {
     return placeholder(baseOffset, lastOffset, leaderEpoch, 0);

@@ -80,6 +80,14 @@ public final class CopyBatches {
     vacateTo(offset, leaderEpoch, true);
   }
 
+  /** Hides the last offset if it has no record, because some Kafka clients need a control record at a log's end. */
+  public void hideEnd() {
+    if (vacantFrom < end) {
+      end--;
+      hideTo(end + 1, vacantEpoch);
+    }
+  }
+
   private void vacateTo(long offset, int leaderEpoch, boolean hidden) {
     if (leaderEpoch != vacantEpoch || hidden != vacantHidden) {
       writeVacancy();

@@ -142,6 +142,9 @@ final class CopyDownload {
     while (log.logEndOffset() < object.endOffset()) {
       CopyBatches page = new CopyBatches(log.logEndOffset(), APPEND_BYTES);
       page.add(batches, object.endOffset());
+      if (page.end() == copy.endOffset()) {
+        page.hideEnd();
+      }
       ByteBuffer next = page.finish();
       if (!next.hasRemaining()) {
         throw services.objects().corrupt(object, "its batches end at offset " + page.end());

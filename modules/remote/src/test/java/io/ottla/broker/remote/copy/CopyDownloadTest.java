@@ -23,8 +23,10 @@ import io.ottla.common.memory.HeldMemory;
 import io.ottla.common.metadata.MetadataRecord.RemoteRecord;
 import io.ottla.common.metadata.remote.RemoteLog;
 import io.ottla.common.metadata.remote.RemoteOrigin;
+import io.ottla.common.record.BatchCleaning;
 import io.ottla.common.record.Compression;
 import io.ottla.common.record.CopyBatches;
+import java.nio.ByteBuffer;
 import java.util.List;
 import java.util.Map;
 import java.util.NavigableMap;
@@ -77,6 +79,17 @@ class CopyDownloadTest {
     target.download();
     assertThat(target.replicas.records(1)).isEqualTo(Map.of(0L, "a=1", 1L, "b=1", 4L, "b=2", 6L, "a"));
     assertThat(target.replicas.log().producers().states().entry(2)).isNull();
+    assertRestored(target);
+  }
+
+  @Test
+  void aLogThatEndedWithAMarkerEndsWithAControlRecordForKafkaClients() {
+    source.replicas.end(source.replicas.begin("a=1"), true);
+    source.replicas.end(source.replicas.begin("a=aborted"), false);
+    CopiedPartition target = restored();
+    target.download();
+    ByteBuffer last = target.replicas.leader().read(3);
+    assertThat(BatchCleaning.isHidden(last, last.position())).isTrue();
     assertRestored(target);
   }
 
