@@ -247,12 +247,13 @@ public non-sealed class LeaderReplica implements ReplicaRole {
 
   /** Returns whether this leader lacks committed records, and the controller can elect a better replica. */
   public boolean mustResign(BrokerStates brokers) {
-    return successor != null && isr instanceof IsrState.Committed && (hasActiveElrMember(brokers)
+    return successor != null && isr instanceof IsrState.Committed && (electsFromElr(brokers)
         || (isr.committed().size() == 2 && isr.committed().contains(successor.brokerId())));
   }
 
-  private boolean hasActiveElrMember(BrokerStates brokers) {
-    return view.state().elr().stream().anyMatch(brokers::active);
+  /** The controller would prefer another ISR member, which has only copied this leader's log. */
+  private boolean electsFromElr(BrokerStates brokers) {
+    return isr.committed().size() == 1 && view.state().elr().stream().anyMatch(brokers::active);
   }
 
   private static boolean isElectable(FollowerFetch fetch, BrokerStates brokers) {
@@ -413,7 +414,7 @@ public non-sealed class LeaderReplica implements ReplicaRole {
   }
 
   /**
-   * Makes the successor the only other ISR member. An active ELR member takes precedence, because the successor may
+   * Makes the successor the only other ISR member. An election from the ELR takes precedence, because the successor may
    * have left the ISR before the last commit.
    */
   private Optional<IsrProposal> proposeSuccessor(IsrState.Committed now, FollowerFetch next, BrokerStates brokers) {

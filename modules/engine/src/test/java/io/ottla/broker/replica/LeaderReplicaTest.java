@@ -4,9 +4,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.ottla.broker.log.epoch.EpochEnd;
 import io.ottla.common.error.ErrorCode;
+import io.ottla.common.metadata.LeaderRecoveryState;
 import io.ottla.common.metadata.PartitionState;
 import java.nio.ByteBuffer;
 import java.util.List;
+import java.util.Objects;
 import java.util.UUID;
 import org.junit.jupiter.api.Test;
 
@@ -479,5 +481,18 @@ class LeaderReplicaTest {
     assertThat(leader.propose(fixture.brokers, 0).orElseThrow().newIsr()).extracting(IsrProposal.Member::brokerId)
         .containsExactly(1, 2);
     assertThat(fixture.alarms).containsExactly("LEADER_LOST_RECORDS");
+  }
+
+  /** The controller prefers the ISR to the ELR, so two replicas that lack records would replace each other forever. */
+  @Test
+  void aResigningLeaderFirstReplacesAnIsrMemberThatHasCopiedItsLog() {
+    PartitionState state = new PartitionState(List.of(1, 2, 3), List.of(1, 3), List.of(2), -1, List.of(), List.of(), 1,
+        LeaderRecoveryState.RECOVERED, 4, 4, ReplicaFixture.view(1, 4, 4, 3, 1).state().directories());
+    fixture.replica.apply(new PartitionView(state, 3), 0);
+    LeaderReplica leader = Objects.requireNonNull(fixture.replica.leader());
+    leader.onMissingRecords(fixture.fetch(2, 4, 10, 2, 10), 0, fixture.brokers);
+
+    assertThat(leader.mustResign(fixture.brokers)).isFalse();
+    assertThat(proposal(leader, 0).newIsr()).extracting(IsrProposal.Member::brokerId).containsExactly(1, 2);
   }
 }
