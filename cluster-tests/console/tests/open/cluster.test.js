@@ -39,6 +39,17 @@ test('the overview shows an unfinished recovery, and links to a broker with kept
   await page.getByText('This broker keeps 2 logs').waitFor();
 });
 
+test('the overview links to a broker with diverged replicas', async (t) => {
+  const page = await openConsole(t);
+  await page.route('**/ottla/v1/brokers', async (route) => {
+    const { brokers } = await (await route.fetch()).json();
+    const diverged = { ...brokers[0], diverged_replicas: ['orders:0'] };
+    await route.fulfill({ json: { brokers: [diverged, ...brokers.slice(1)] } });
+  });
+  await page.getByRole('link', { name: 'has diverged replicas.' }).click();
+  await page.getByText('This broker has diverged replicas: orders:0.').waitFor();
+});
+
 test('a chart follows the theme and the width, and leaves a gap for unknown values', async (t) => {
   const page = await openConsole(t, 'brokers');
   const values = Array.from({ length: 360 }, (_, step) => (step >= 120 && step < 240 ? null : 1500));

@@ -28,12 +28,17 @@ import { bar } from './bar.js';
  * @property {string | null} version
  * @property {string | null} degraded_reason
  * @property {string[]} [full_log_dirs]
+ * @property {string[]} [diverged_replicas]
  * @property {Record<string, string>} kafka_listeners
  */
 
 export const KEPT_LOGS =
   'Clients cannot read the records of a kept log. The broker logs the topics with event=log_kept. Delete the ' +
   '.kept.stray directories once you no longer need the records.';
+
+export const DIVERGED_REPLICAS =
+  'A diverged replica has committed records that its leader lacks, and does not replicate. Reassign its partition ' +
+  'without the broker, and then with it. The broker keeps the old log as a .stray directory.';
 
 const POLL_MS = 2000;
 /** The used share of a disk from which the console warns. */

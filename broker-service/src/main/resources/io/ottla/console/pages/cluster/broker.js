@@ -15,6 +15,7 @@ import {
   brokersQuery,
   brokerState,
   diskUsed,
+  DIVERGED_REPLICAS,
   isDiskNearlyFull,
   KEPT_LOGS,
   leaderSkew,
@@ -77,6 +78,13 @@ function losses(check) {
 function keptLogs({ kept_logs }) {
   return kept_logs
     ? callout('warn', `This broker keeps ${plural(kept_logs, 'log')} after a quorum recovery. ${KEPT_LOGS}`)
+    : nothing;
+}
+
+/** @param {Broker} broker */
+function divergedReplicas({ diverged_replicas }) {
+  return diverged_replicas?.length
+    ? callout('bad', `This broker has diverged replicas: ${diverged_replicas.join(', ')}. ${DIVERGED_REPLICAS}`)
     : nothing;
 }
 
@@ -157,7 +165,7 @@ export default class BrokerPage extends Page {
   #content(broker, all) {
     const check = loaded(this.#restartCheck, (value) => html`${restartVerdict(value)}${losses(value)}`);
     const of = (/** @type {number | null} */ size) => (size === null ? 'No response' : `of ${bytes(size)}`);
-    return html`${this.#advice(broker)}${this.#decommissioning(broker)}${keptLogs(broker)}
+    return html`${this.#advice(broker)}${this.#decommissioning(broker)}${divergedReplicas(broker)}${keptLogs(broker)}
       ${stats([
         { label: 'Leaders', value: count(broker.leaders), note: `Skew ${leaderSkew(broker, all)}` },
         { label: 'Replicas', value: count(broker.replicas), note: `${count(this.#status.value?.in_sync)} in sync` },

@@ -2,7 +2,7 @@
 import { html } from 'lit';
 import { plural } from '../../core/format.js';
 import { callout } from '../../ui/parts.js';
-import { isDiskNearlyFull, KEPT_LOGS } from './broker-parts.js';
+import { DIVERGED_REPLICAS, isDiskNearlyFull, KEPT_LOGS } from './broker-parts.js';
 import { WITHOUT_LEADER } from './quorum-parts.js';
 
 /**
@@ -52,6 +52,7 @@ function problemsOf(
   const silentControllers = quorum?.nodes.filter((node) => !node.reachable).length ?? 0;
   const degraded = brokers?.find((one) => one.degraded_reason);
   const full = brokers?.find((one) => one.full_log_dirs?.length);
+  const diverged = brokers?.find((one) => one.diverged_replicas?.length);
   const fullDisks = brokers?.filter(isDiskNearlyFull).length ?? 0;
   const keeping = brokers?.filter((one) => one.kept_logs) ?? [];
   const keptLogs = keeping.reduce((sum, one) => sum + (one.kept_logs ?? 0), 0);
@@ -81,6 +82,12 @@ function problemsOf(
       text: `${subject(under_min_isr, 'partition')} below the minimum ISR.`,
       href: 'partitions?problem=under_replicated',
       detail: 'Writes with acks=all fail until more replicas are in sync.',
+    },
+    diverged !== undefined && {
+      tone: 'bad',
+      text: `Broker ${diverged.broker_id} has diverged replicas.`,
+      href: `brokers/${diverged.broker_id}`,
+      detail: DIVERGED_REPLICAS,
     },
     full !== undefined && {
       tone: 'warn',
