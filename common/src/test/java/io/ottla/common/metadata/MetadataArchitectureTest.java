@@ -20,6 +20,7 @@ import java.time.format.DateTimeParseException;
 import java.util.Random;
 import java.util.Timer;
 import java.util.UUID;
+import java.util.zip.CRC32C;
 
 /** The metadata core decides nothing by time, chance or place: equal entries give equal images on every node. */
 @AnalyzeClasses(packages = "io.ottla.common.metadata", importOptions = ImportOption.DoNotIncludeTests.class)
@@ -32,7 +33,7 @@ class MetadataArchitectureTest {
       "java.security", "org.jspecify..", "org.pcollections..", "com.fasterxml.jackson..", "io.ottla.common.id",
       "io.ottla.common.metadata..", "io.ottla.common.security", "io.ottla.common.text")
       .or(belongToAnyOf(Duration.class, DateTimeParseException.class, URLEncoder.class, URLDecoder.class,
-          Digests.class)));
+          Digests.class, CRC32C.class)));
 
   @ArchTest
   static final ArchRule touchesNoClockChanceOrThread = noClasses().should().dependOnClassesThat()
