@@ -2,9 +2,9 @@ package io.ottla.broker.queue.webhook;
 
 import io.ottla.broker.runtime.Futures;
 import io.ottla.common.config.HostAndPort;
+import io.ottla.common.dns.HostLookups;
+import io.ottla.common.dns.HostLookups.Resolver;
 import io.ottla.common.error.OttlaException;
-import io.ottla.common.http.HostLookups;
-import io.ottla.common.http.HostLookups.Resolver;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.NetworkInterface;

@@ -6,9 +6,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.ottla.common.config.HostAndPort;
+import io.ottla.common.dns.HostLookups;
 import io.ottla.common.error.ErrorCode;
 import io.ottla.common.error.OttlaException;
-import io.ottla.common.http.HostLookups;
 import java.net.InetAddress;
 import java.net.UnknownHostException;
 import java.util.List;

@@ -1,4 +1,4 @@
-package io.ottla.common.http;
+package io.ottla.common.dns;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;

@@ -1,4 +1,4 @@
-package io.ottla.common.http;
+package io.ottla.common.dns;
 
 import io.ottla.common.process.NodeThreads;
 import java.net.InetAddress;

@@ -1,0 +1,5 @@
+/** Lookups of host names that block no caller. */
+@NullMarked
+package io.ottla.common.dns;
+
+import org.jspecify.annotations.NullMarked;
