@@ -39,6 +39,8 @@ final class ControllerRestore {
   private final Map<Long, Set<List<Integer>>> leaderships = new HashMap<>();
   private final SimController victim;
   private boolean restored;
+  /** Whether a controller has exited after the repair, because the restored one contradicts it. */
+  private boolean contradicted;
 
   enum Outcome {
     /** No committed entry was lost, and the cluster has kept every invariant. */
@@ -138,7 +140,7 @@ final class ControllerRestore {
       leaderships.computeIfAbsent(status.quorum().term(), _ -> new HashSet<>())
           .add(List.of(node.address(), node.incarnation()));
     }
-    histories.learnFrom(node);
+    histories.learnFrom(node, restored && hasReusedATerm());
     if (histories.isForked() && !restored) {
       throw new InvariantViolation("I6", "controller " + node.address() + " has applied another entry");
     }
@@ -150,7 +152,9 @@ final class ControllerRestore {
     if (restored && failure instanceof MetadataReplayException && hasReusedATerm()) {
       throw new Ended(Outcome.UNDETECTABLE);
     }
-    return restored && failure instanceof RaftInvariantException;
+    boolean explained = restored && failure instanceof RaftInvariantException;
+    contradicted |= explained && cluster.healed();
+    return explained;
   }
 
   /** If a forgotten vote has elected a second leader of one term, a follower's log can mix both histories. */
@@ -186,6 +190,9 @@ final class ControllerRestore {
         .anyMatch(node -> node.controller().metadata().endIndex() >= cluster.truth().newest().index());
     if (!histories.isForked() && complete) {
       return;
+    }
+    if (active.isEmpty() && contradicted) {
+      throw new Ended(Outcome.DETECTED); // the restored controller has no majority without the one that exits
     }
     MetadataImage image = active.orElseThrow(() -> new InvariantViolation("I14", "no controller is active"));
     if (LostHistory.isMarked(image)) {

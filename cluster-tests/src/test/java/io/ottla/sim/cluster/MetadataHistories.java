@@ -35,15 +35,19 @@ final class MetadataHistories {
     return forked;
   }
 
-  /** Adds the entries that a controller has applied since the last call. */
-  void learnFrom(SimController node) {
+  /**
+   * Adds the entries that a controller has applied since the last call.
+   *
+   * @param mayMix whether a term has had two leaders, so that a log can have the entries of both
+   */
+  void learnFrom(SimController node, boolean mayMix) {
     Controller controller = node.controller();
     long start = read(controller, 1, 1).logStartIndex();
     Cursor last = cursors.get(node.address());
     long from = last == null || last.incarnation() != node.incarnation() ? start : Math.max(start, last.index() + 1);
     for (MetadataPublisher.Entry entry : read(controller, from, Integer.MAX_VALUE).entries()) {
       add(controller.recentImages().at(entry.index() - 1).orElseThrow(), entry,
-          controller.recentImages().at(entry.index()).orElseThrow());
+          controller.recentImages().at(entry.index()).orElseThrow(), mayMix);
     }
     cursors.put(node.address(), new Cursor(node.incarnation(), controller.metadata().endIndex()));
     if (forked) {
@@ -59,8 +63,8 @@ final class MetadataHistories {
     }
   }
 
-  private void add(MetadataImage before, MetadataPublisher.Entry entry, MetadataImage after) {
-    if (LostHistory.isMarked(before) && !before.digest().equals(after.digest())) {
+  private void add(MetadataImage before, MetadataPublisher.Entry entry, MetadataImage after, boolean mayMix) {
+    if (!mayMix && LostHistory.isMarked(before) && !before.digest().equals(after.digest())) {
       throw new InvariantViolation("M44", "entry " + entry.index() + " changes the metadata after the mark");
     }
     Key key = Key.of(after);
