@@ -46,8 +46,13 @@ public record HeartbeatCommand(int brokerId, long brokerEpoch, long appliedMetad
    *
    * @param leaderEpoch the latest leader epoch that the broker knew while the log was missing; in a later epoch, the
    *     replica may have a log again
+   * @param partitionEpoch the only partition epoch to which the report applies, or null for any
    */
-  public record Lost(TopicIdPartition id, int leaderEpoch) {}
+  public record Lost(TopicIdPartition id, int leaderEpoch, @Nullable Integer partitionEpoch) {
+    public Lost(TopicIdPartition id, int leaderEpoch) {
+      this(id, leaderEpoch, null);
+    }
+  }
 
   public record Location(TopicIdPartition id, UUID directoryId) {}
 

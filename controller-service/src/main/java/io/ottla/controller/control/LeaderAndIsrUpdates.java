@@ -103,7 +103,8 @@ final class LeaderAndIsrUpdates {
     for (HeartbeatCommand.Lost one : lost) {
       TopicIdPartition id = one.id();
       image.topic(id.topicId()).ifPresent(topic -> topic.partition(id.partition()).ifPresent(state -> {
-        boolean concerned = state.isReplica(brokerId) && state.leaderEpoch() <= one.leaderEpoch();
+        boolean concerned = state.isReplica(brokerId) && state.leaderEpoch() <= one.leaderEpoch()
+            && (one.partitionEpoch() == null || one.partitionEpoch() == state.partitionEpoch());
         if (concerned && seen.add(id)) {
           UUID directory = state.directories().get(state.replicas().indexOf(brokerId));
           updates.logLost(brokerId, directory, topic, id.partition(), state);

@@ -388,6 +388,29 @@ class BrokerControlTest {
     assertThat(cluster.log).as("reported again").hasSize(size);
   }
 
+  /** P49: the partition would otherwise have no leader candidate, even after the successor has returned. */
+  @Test
+  void aResignationIsIgnoredOnceTheSuccessorHasLeftTheIsr() {
+    TestCluster cluster = TestCluster.withBrokers(2);
+    UUID topic = cluster.topic("t", List.of(List.of(1, 2)));
+    HeartbeatCommand late = resignation(cluster, topic);
+    cluster.alter(topic, 0, 1);
+
+    value(cluster, late);
+    assertThat(cluster.partition(topic, 0).leader()).isEqualTo(1);
+
+    cluster.alter(topic, 0, 1, 2);
+    value(cluster, resignation(cluster, topic));
+    assertThat(cluster.partition(topic, 0).leader()).isEqualTo(2);
+  }
+
+  private static HeartbeatCommand resignation(TestCluster cluster, UUID topic) {
+    PartitionState state = cluster.partition(topic, 0);
+    return new HeartbeatCommand(1, cluster.broker(1).brokerEpoch(), 100, false, false, List.of(),
+        List.of(new HeartbeatCommand.Lost(new TopicIdPartition(topic, 0), state.leaderEpoch(), state.partitionEpoch())),
+        List.of(), null);
+  }
+
   /** P45: what the replica said of its log, and a leader proposed on the strength of it, is void. */
   @Test
   void aLostReplicaBeginsANewLeaderEpochSoThatNothingFromBeforeLetsItInAgain() {

@@ -49,7 +49,8 @@ final class Commands {
     return new HeartbeatCommand(id(request.brokerId()), request.brokerEpoch(), request.appliedMetadataIndex(),
         request.wantFence(), request.wantShutdown(), orEmpty(request.offlineDirectoryIds()),
         orEmpty(request.lostReplicas()).stream()
-            .map(lost -> new HeartbeatCommand.Lost(partition(lost.topicId(), lost.partition()), lost.leaderEpoch()))
+            .map(lost -> new HeartbeatCommand.Lost(partition(lost.topicId(), lost.partition()), lost.leaderEpoch(),
+                lost.partitionEpoch()))
             .toList(),
         orEmpty(request.replicaDirectories()).stream()
             .map(one -> new HeartbeatCommand.Location(partition(one.topicId(), one.partition()),

@@ -3,6 +3,7 @@ package io.ottla.broker.partition;
 import io.ottla.broker.replica.IsrProposal;
 import io.ottla.broker.replica.IsrProposalResult;
 import io.ottla.broker.replica.LeaderReplica;
+import io.ottla.common.wire.broker.LostReplica;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
@@ -19,7 +20,7 @@ public final class IsrChecks {
    * Written under the lock.
    */
   private volatile boolean idle;
-  private volatile @Nullable Integer resignedEpoch;
+  private volatile @Nullable LostReplica resignation;
 
   IsrChecks(LocalReplica replica, PartitionContext context) {
     this.replica = replica;
@@ -36,17 +37,20 @@ public final class IsrChecks {
       propose(leader);
       followerLag = leader.followerLag();
       idle = leader.isIdle();
-      resignedEpoch = leader.mustResign(context.brokers()) ? leader.leaderEpoch() : null;
-      if (resignedEpoch != null) {
+      resignation = leader.mustResign(context.brokers())
+          ? new LostReplica(replica.id().topicId(), replica.id().partition(), leader.leaderEpoch(),
+              leader.view().state().partitionEpoch())
+          : null;
+      if (resignation != null) {
         context.resignations().add(replica);
       }
     }));
   }
 
-  /** Returns the leader epoch in which the last check found that this leader must resign, or null. */
+  /** Returns the report to send if the last check found that this leader must resign, and otherwise null. */
   @Nullable
-  Integer resignedEpoch() {
-    return resignedEpoch;
+  LostReplica resignation() {
+    return resignation;
   }
 
   /** Returns the slowest follower's lag in records, up to 500 ms old, or 0 if this replica is not the leader. */

@@ -25,11 +25,11 @@ public final class Resignations {
     List<LostReplica> lost = new ArrayList<>();
     for (Iterator<LocalReplica> all = leaders.values().iterator(); all.hasNext();) {
       LocalReplica leader = all.next();
-      Integer epoch = leader.isr().resignedEpoch();
-      if (epoch == null || epoch != leader.newestLeaderEpoch() || !leader.serves()) {
+      LostReplica report = leader.isr().resignation();
+      if (report == null || report.leaderEpoch() != leader.newestLeaderEpoch() || !leader.serves()) {
         all.remove();
       } else if (lost.size() < limit) {
-        lost.add(new LostReplica(leader.id().topicId(), leader.id().partition(), epoch));
+        lost.add(report);
       }
     }
     return lost;

@@ -43,7 +43,8 @@ class RestoredLeaderTest extends SteppedBrokers {
     run(1_000);
 
     assertThat(List.of(end(1, topic), end(2, topic), end(3, topic))).containsExactly(3L, 10L, 10L);
-    assertThat(reportedAsLost(topic)).containsExactly(new LostReplica(topic, 0, state(topic, 0).leaderEpoch()));
+    assertThat(reportedAsLost(topic)).containsExactly(
+        new LostReplica(topic, 0, state(topic, 0).leaderEpoch(), state(topic, 0).partitionEpoch()));
     assertThat(append(topic, 0).join()).isInstanceOfSatisfying(AppendOutcome.Failed.class,
         failed -> assertThat(failed.code()).isEqualTo(ErrorCode.LEADER_NOT_AVAILABLE));
 
