@@ -32,6 +32,37 @@ class RestoredBrokerIT {
 
   @Test
   void theIntactReplicasKeepTheirRecords() throws IOException {
+    Node restored = stopAllAndRestore();
+    restored.start();
+    cluster.awaitReady(restored);
+    produce("forked", 1);
+    cluster.startAll(List.of(cluster.node(102), cluster.node(103)));
+
+    cluster.awaitHealthy(restored, "orders", 1, 3, LIMIT);
+    assertThat(api().readAll("orders", 1, LIMIT).get(0)).hasSize(10);
+    Operator.awaitLog(restored, "kind=LEADER_LOST_RECORDS");
+    aDivergedReplicaIsReportedUntilItIsReassigned();
+  }
+
+  /** The steps of "Starting a broker from a snapshot". The broker had the last in-sync replica of {@code forked}. */
+  @Test
+  void aMarkedBrokerLeadsNoPartitionWithItsOldLog() throws IOException {
+    Node restored = stopAllAndRestore();
+    Files.delete(restored.data().resolve("partitions/broker-registration"));
+    restored.start();
+    cluster.awaitReady(restored);
+    TOPICS.forEach(topic -> assertThat(api().describe(topic).partitions().getFirst().leader()).isNotEqualTo(101));
+
+    cluster.startAll(List.of(cluster.node(102), cluster.node(103)));
+    cluster.awaitReady();
+    operator.run("partitions elect forked --unclean --yes");
+    for (String topic : TOPICS) {
+      cluster.awaitHealthy(restored, topic, 1, 3, LIMIT);
+      assertThat(api().readAll(topic, 1, LIMIT).get(0)).as(topic).hasSize(10);
+    }
+  }
+
+  private Node stopAllAndRestore() throws IOException {
     Node restored = cluster.node(101);
     create("orders", "2");
     create("forked", "1");
@@ -44,17 +75,7 @@ class RestoredBrokerIT {
     List.of(103, 102, 101).forEach(id -> cluster.node(id).terminate());
     ClusterHarness.deleteTree(restored.data());
     Files.move(copy, restored.data());
-
-    restored.start();
-    cluster.awaitReady(restored);
-    produce("forked", 1);
-    cluster.startAll(List.of(cluster.node(102), cluster.node(103)));
-
-    cluster.awaitHealthy(restored, "orders", 1, 3, LIMIT);
-    assertThat(api().readAll("orders", 1, LIMIT).get(0)).hasSize(10);
-    Operator.awaitLog(restored, "kind=LEADER_LOST_RECORDS");
-
-    aDivergedReplicaIsReportedUntilItIsReassigned();
+    return restored;
   }
 
   private void aDivergedReplicaIsReportedUntilItIsReassigned() throws IOException {
