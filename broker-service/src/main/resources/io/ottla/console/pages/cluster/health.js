@@ -53,7 +53,7 @@ function problemsOf(
   const degraded = brokers?.find((one) => one.degraded_reason);
   const full = brokers?.find((one) => one.full_log_dirs?.length);
   const diverged = brokers?.find((one) => one.diverged_replicas?.length);
-  const fullDisks = brokers?.filter(isDiskNearlyFull).length ?? 0;
+  const fullDisks = brokers?.filter((one) => one !== full && isDiskNearlyFull(one)).length ?? 0;
   const keeping = brokers?.filter((one) => one.kept_logs) ?? [];
   const keptLogs = keeping.reduce((sum, one) => sum + (one.kept_logs ?? 0), 0);
   /** @type {(Problem | false)[]} */
