@@ -114,7 +114,8 @@ final class GroupSync {
 
   private static Obstacle shareGroup(String group) {
     return Obstacle.Kind.SHARE_GROUP.of(group, "The position of share group '" + group + "' is not copied, so its "
-        + "consumers would skip their backlog. Let them finish it in the source, or set the group's position here.");
+        + "consumers would skip their backlog. Let them finish it in the source, or set the group's position here. "
+        + "Then accept this obstacle.");
   }
 
   private Optional<Obstacle> compare(GroupCall.Committed query, List<OffsetCommit> source, Map<String, Target> topics) {

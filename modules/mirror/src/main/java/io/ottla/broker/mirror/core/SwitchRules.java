@@ -32,7 +32,9 @@ public final class SwitchRules {
   public static List<Obstacle> ofNames(MetadataImage image, String mirror, @Nullable List<String> names) {
     return names == null ? List.of()
         : names.stream().distinct().filter(name -> !image.mirrors().topicsOf(mirror).containsKey(name))
-            .map(name -> Kind.STATE.of(name, "Topic " + name + " is not a mirror topic of this mirror.")).toList();
+            .map(name -> Kind.STATE.of(name, "Topic " + name + " is not a mirror topic of this mirror. Check its "
+                + "spelling, or look up in the mirror's description why it is not copied."))
+            .toList();
   }
 
   /** Returns the obstacles that no waiting removes. */

@@ -44,7 +44,8 @@ public record SourceMetadata(String clusterId, List<HostAndPort> brokers, Map<St
   public Topic require(MirrorTopic copy) {
     Topic topic = require(copy.topic());
     if (!copy.isCopyOf(topic.id())) {
-      throw SourceErrors.of("Topic " + topic.name() + " has a new id in the source.");
+      throw SourceErrors.of("Topic " + topic.name() + " has been re-created in the source. Fail its copy over, or "
+          + "delete the copy to start a new one.");
     }
     return topic;
   }
