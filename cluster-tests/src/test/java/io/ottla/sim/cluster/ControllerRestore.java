@@ -80,6 +80,11 @@ final class ControllerRestore {
       if (failure.getCause() instanceof Ended ended) {
         return ended.outcome;
       }
+      // A broker exits instead of loading a contradicting snapshot, which also hides its entry from the controllers.
+      if (histories.isForked() && failure.getCause() instanceof MetadataReplayException replay
+          && String.valueOf(replay.getMessage()).matches("MetadataImage.* does not follow .*")) {
+        return Outcome.UNDETECTABLE;
+      }
       throw failure;
     }
   }
