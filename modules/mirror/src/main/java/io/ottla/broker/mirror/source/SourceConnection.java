@@ -196,7 +196,8 @@ final class SourceConnection {
     }
     if (denial != null) { // the source chooses its message, and could repeat the password in it
       return error("has rejected the SASL authentication (" + denial.getClass().getSimpleName()
-          + "). Check sasl.mechanism, and the credentials in sasl.jaas.config or sasl.oauthbearer.*.");
+          + "). Check sasl.mechanism, and the user name and password in sasl.jaas.config, or for OAuth "
+          + "sasl.oauthbearer.*.");
     }
     if (memory.rejectedBytes() > 0) {
       return stage != Stage.READY
