@@ -5,7 +5,7 @@
   <parent>
     <groupId>org.springframework.boot</groupId>
     <artifactId>spring-boot-starter-parent</artifactId>
-    <version>3.5.16</version>
+    <version>4.2.1</version>
     <relativePath/>
   </parent>
 
@@ -52,54 +52,55 @@
     <project.build.sourceEncoding>UTF-8</project.build.sourceEncoding>
     <project.build.outputTimestamp>2027-01-05T00:00:00Z</project.build.outputTimestamp>
 
-    <!-- Spring Boot 3.5 no longer receives free patches, so these properties select the latest patch releases of its
-         dependencies. -->
-    <tomcat.version>10.1.63</tomcat.version>
-    <netty.version>4.1.142.Final</netty.version>
-    <jackson-bom.version>2.21.10</jackson-bom.version>
-    <logback.version>1.5.38</logback.version>
-    <slf4j.version>2.0.20</slf4j.version>
-    <hibernate-validator.version>8.0.6.Final</hibernate-validator.version>
+    <!-- Spring Boot selects the versions of its own libraries. These properties select newer releases of those that
+         Ottla uses directly. The two Jackson versions share their annotations, so they must change together. -->
+    <jackson-bom.version>3.3.1</jackson-bom.version>
+    <jackson-2-bom.version>2.23.1</jackson-2-bom.version>
+    <httpcore5.version>5.5.1</httpcore5.version>
+    <gson.version>2.15.0</gson.version>
+    <awaitility.version>4.4.1</awaitility.version>
+    <protobuf-java.version>4.37.1</protobuf-java.version>
+    <maven-enforcer-plugin.version>3.8.0</maven-enforcer-plugin.version>
+    <maven-surefire-plugin.version>3.7.0</maven-surefire-plugin.version>
+    <maven-failsafe-plugin.version>3.7.0</maven-failsafe-plugin.version>
+    <build-helper-maven-plugin.version>3.9.1</build-helper-maven-plugin.version>
 
-    <springdoc.version>2.8.17</springdoc.version>
+    <springdoc.version>3.4.0</springdoc.version>
     <resilience4j.version>2.4.0</resilience4j.version>
-    <jspecify.version>1.0.1</jspecify.version>
-    <pcollections.version>5.0.0</pcollections.version>
-    <commonmark.version>0.29.0</commonmark.version>
-    <re2j.version>1.8</re2j.version>
-    <json-schema-validator.version>2.0.8</json-schema-validator.version>
+    <pcollections.version>6.0.0</pcollections.version>
+    <commonmark.version>0.33.0</commonmark.version>
+    <re2j.version>1.9</re2j.version>
+    <json-schema-validator.version>3.0.9</json-schema-validator.version>
     <avro.version>1.12.2</avro.version>
     <!-- The registry uses Wire's internal packages, so any new version can need changes. -->
     <wire.version>7.2.2</wire.version>
-    <kotlin.version>2.4.21</kotlin.version>
-    <protobuf.version>4.36.2</protobuf.version>
-    <google-common-protos.version>2.63.2</google-common-protos.version>
-    <aws-sdk.version>2.59.7</aws-sdk.version>
+    <kotlin.version>2.5.0</kotlin.version>
+    <google-common-protos.version>2.85.0</google-common-protos.version>
+    <aws-sdk.version>2.61.10</aws-sdk.version>
     <picocli.version>4.7.7</picocli.version>
     <commons-io.version>2.22.0</commons-io.version>
-    <fastcsv.version>4.2.0</fastcsv.version>
+    <fastcsv.version>4.4.1</fastcsv.version>
     <hdrhistogram.version>2.2.2</hdrhistogram.version>
     <!-- cluster-tests/console/package.json must name the same versions, for the type check. -->
     <lit.version>3.3.3</lit.version>
     <uplot.version>1.6.30</uplot.version>
     <!-- kafka-clients uses the same libraries. They decode the batches of clients, so keep them newer than Kafka's. -->
-    <zstd.version>1.5.7-29</zstd.version>
-    <lz4.version>1.14.1</lz4.version>
+    <zstd.version>1.6.0-3</zstd.version>
+    <lz4.version>1.17.1</lz4.version>
     <snappy.version>1.1.10.13</snappy.version>
     <kafka.version>4.4.0</kafka.version>
     <jopt-simple.version>5.0.4</jopt-simple.version>
     <archunit.version>1.5.1</archunit.version>
-    <wiremock.version>3.13.2</wiremock.version>
+    <wiremock.version>3.13.3</wiremock.version>
     <standardwebhooks.version>1.3.0</standardwebhooks.version>
     <kubernetes-model.version>6.14.0</kubernetes-model.version>
     <!-- Client version 21 models Kubernetes 1.30, the oldest version that k8s/ supports. -->
     <kubernetes-client.version>21.0.2</kubernetes-client.version>
     <helm-java.version>0.0.21</helm-java.version>
 
-    <error-prone.version>2.52.0</error-prone.version>
+    <error-prone.version>2.54.0</error-prone.version>
     <nullaway.version>0.14.4</nullaway.version>
     <formatter.version>2.29.0</formatter.version>
-    <enforcer-plugin.version>3.7.0</enforcer-plugin.version>
 
     <formatter.config>${maven.multiModuleProjectDirectory}/.mvn/eclipse-formatter.xml</formatter.config>
     <!-- The JUnit tag expressions and simulation seeds of the default build. The profiles override them. -->
@@ -149,7 +150,6 @@
       <dependency><groupId>io.ottla</groupId><artifactId>kafka</artifactId><version>${project.version}</version><type>test-jar</type></dependency>
       <dependency><groupId>org.springdoc</groupId><artifactId>springdoc-openapi-starter-webmvc-ui</artifactId><version>${springdoc.version}</version></dependency>
       <dependency><groupId>io.github.resilience4j</groupId><artifactId>resilience4j-spring-boot3</artifactId><version>${resilience4j.version}</version></dependency>
-      <dependency><groupId>org.jspecify</groupId><artifactId>jspecify</artifactId><version>${jspecify.version}</version></dependency>
       <dependency><groupId>org.pcollections</groupId><artifactId>pcollections</artifactId><version>${pcollections.version}</version></dependency>
       <dependency><groupId>org.commonmark</groupId><artifactId>commonmark</artifactId><version>${commonmark.version}</version></dependency>
       <dependency>
@@ -157,7 +157,7 @@
         <exclusions>
           <!-- Brokers do not assert date formats, and do not read schemas in YAML. -->
           <exclusion><groupId>com.ethlo.time</groupId><artifactId>itu</artifactId></exclusion>
-          <exclusion><groupId>com.fasterxml.jackson.dataformat</groupId><artifactId>jackson-dataformat-yaml</artifactId></exclusion>
+          <exclusion><groupId>tools.jackson.dataformat</groupId><artifactId>jackson-dataformat-yaml</artifactId></exclusion>
         </exclusions>
       </dependency>
       <dependency><groupId>com.google.re2j</groupId><artifactId>re2j</artifactId><version>${re2j.version}</version></dependency>
@@ -177,9 +177,9 @@
           <exclusion><groupId>org.jetbrains</groupId><artifactId>annotations</artifactId></exclusion>
         </exclusions>
       </dependency>
-      <dependency><groupId>com.google.protobuf</groupId><artifactId>protobuf-java</artifactId><version>${protobuf.version}</version></dependency>
+      <dependency><groupId>com.google.protobuf</groupId><artifactId>protobuf-java</artifactId><version>${protobuf-java.version}</version></dependency>
       <dependency>
-        <groupId>com.google.protobuf</groupId><artifactId>protobuf-java-util</artifactId><version>${protobuf.version}</version>
+        <groupId>com.google.protobuf</groupId><artifactId>protobuf-java-util</artifactId><version>${protobuf-java.version}</version>
         <exclusions>
           <exclusion><groupId>com.google.code.findbugs</groupId><artifactId>jsr305</artifactId></exclusion>
           <exclusion><groupId>com.google.errorprone</groupId><artifactId>error_prone_annotations</artifactId></exclusion>
@@ -236,7 +236,7 @@
         <exclusions><exclusion><groupId>*</groupId><artifactId>*</artifactId></exclusion></exclusions>
       </dependency>
       <dependency><groupId>net.sf.jopt-simple</groupId><artifactId>jopt-simple</artifactId><version>${jopt-simple.version}</version></dependency>
-      <dependency><groupId>com.tngtech.archunit</groupId><artifactId>archunit-junit5</artifactId><version>${archunit.version}</version></dependency>
+      <dependency><groupId>com.tngtech.archunit</groupId><artifactId>archunit-junit6</artifactId><version>${archunit.version}</version></dependency>
       <dependency><groupId>org.wiremock</groupId><artifactId>wiremock-standalone</artifactId><version>${wiremock.version}</version></dependency>
       <dependency><groupId>com.standardwebhooks</groupId><artifactId>standardwebhooks</artifactId><version>${standardwebhooks.version}</version></dependency>
       <dependency><groupId>io.fabric8</groupId><artifactId>kubernetes-model</artifactId><version>${kubernetes-model.version}</version></dependency>
@@ -252,12 +252,9 @@
 
   <dependencies>
     <dependency><groupId>org.jspecify</groupId><artifactId>jspecify</artifactId></dependency>
-    <!-- Spring's and Reactor's class files refer to the JSR 305 annotations. Without this library, javac prints
-         warnings. -->
-    <dependency><groupId>com.google.code.findbugs</groupId><artifactId>jsr305</artifactId><version>3.0.2</version><scope>provided</scope></dependency>
     <dependency><groupId>org.junit.jupiter</groupId><artifactId>junit-jupiter</artifactId><scope>test</scope></dependency>
     <dependency><groupId>org.assertj</groupId><artifactId>assertj-core</artifactId><scope>test</scope></dependency>
-    <dependency><groupId>com.tngtech.archunit</groupId><artifactId>archunit-junit5</artifactId><scope>test</scope></dependency>
+    <dependency><groupId>com.tngtech.archunit</groupId><artifactId>archunit-junit6</artifactId><scope>test</scope></dependency>
   </dependencies>
 
   <build>
@@ -329,7 +326,6 @@
       <plugin>
         <groupId>org.apache.maven.plugins</groupId>
         <artifactId>maven-enforcer-plugin</artifactId>
-        <version>${enforcer-plugin.version}</version>
         <executions>
           <execution>
             <id>toolchain</id>

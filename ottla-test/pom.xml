@@ -12,16 +12,12 @@
   <name>Ottla :: ottla-test</name>
   <description>Starts Ottla in an application's tests: a JUnit extension and a Testcontainers class.</description>
 
-  <properties>
-    <testcontainers.version>2.0.5</testcontainers.version>
-  </properties>
-
   <!-- ottla-server must remain the only dependency that reaches a user's class path. -->
   <dependencies>
     <dependency><groupId>io.ottla</groupId><artifactId>ottla-server</artifactId><version>${project.version}</version><scope>runtime</scope></dependency>
     <dependency><groupId>org.jspecify</groupId><artifactId>jspecify</artifactId><scope>provided</scope></dependency>
     <dependency><groupId>org.junit.jupiter</groupId><artifactId>junit-jupiter-api</artifactId><scope>provided</scope></dependency>
-    <dependency><groupId>org.testcontainers</groupId><artifactId>testcontainers</artifactId><version>${testcontainers.version}</version><scope>provided</scope></dependency>
+    <dependency><groupId>org.testcontainers</groupId><artifactId>testcontainers</artifactId><scope>provided</scope></dependency>
     <dependency><groupId>org.junit.platform</groupId><artifactId>junit-platform-launcher</artifactId><scope>test</scope></dependency>
     <dependency><groupId>org.springframework</groupId><artifactId>spring-test</artifactId><scope>test</scope></dependency>
     <dependency><groupId>org.apache.kafka</groupId><artifactId>kafka-clients</artifactId><scope>test</scope></dependency>

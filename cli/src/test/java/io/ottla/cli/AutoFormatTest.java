@@ -11,7 +11,7 @@ import org.junit.jupiter.api.Test;
 class AutoFormatTest {
   private static String storedKey(String json) throws IOException {
     String line = "{\"key\":" + json + ",\"value\":1}";
-    return new String(Base64.getDecoder().decode(AutoFormat.event(line.getBytes(UTF_8)).path("key").asText()), UTF_8);
+    return new String(Base64.getDecoder().decode(AutoFormat.event(line.getBytes(UTF_8)).path("key").asString()), UTF_8);
   }
 
   @Test

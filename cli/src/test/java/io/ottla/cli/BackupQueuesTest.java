@@ -19,7 +19,6 @@ import static com.github.tomakehurst.wiremock.client.WireMock.urlPathEqualTo;
 import static com.github.tomakehurst.wiremock.client.WireMock.urlPathMatching;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import com.github.tomakehurst.wiremock.client.ResponseDefinitionBuilder;
 import com.github.tomakehurst.wiremock.http.Fault;
 import com.github.tomakehurst.wiremock.stubbing.Scenario;
@@ -44,6 +43,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.api.io.TempDir;
+import tools.jackson.databind.JsonNode;
 
 /** Backs up and restores the queue {@code q} and the subscription {@code s} of topic {@code t}. */
 @Tag("always")
@@ -188,7 +188,7 @@ class BackupQueuesTest {
           + "'dead_letters':{'signers':[]}}");
       checkpointPage("?page=0.0.9", "{'unsettled':[{'partition':0,'offset':9}],'copies':[]}");
       Outcome outcome = backup(ExitCode.OK);
-      assertThat(stored("queues").at("/0/checkpoint").findValuesAsText("offset")).containsExactly("8", "9");
+      assertThat(stored("queues").at("/0/checkpoint").findValuesAsString("offset")).containsExactly("8", "9");
       assertThat(stored("queues").at("/0/checkpoint/next_offsets/0").asLong()).isEqualTo(30);
       assertThat(requests().stream().dropWhile(request -> !request.startsWith("GET /topics/t")))
           .noneMatch(request -> request.endsWith("/checkpoint"));

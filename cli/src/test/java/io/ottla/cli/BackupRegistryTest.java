@@ -166,7 +166,7 @@ class BackupRegistryTest {
     assertThat(outcome.exitCode()).as(outcome.err()).isEqualTo(fails ? ExitCode.PARTLY_DONE : ExitCode.OK);
     assertThat(outcome.err().contains("another default Protobuf message")).isEqualTo(fails);
     assertThat(SERVER.findAll(postRequestedFor(urlPathEqualTo(C + "/broker-configs:alter"))))
-        .map(request -> Json.parse(request.getBody()).at("/data/0/value").asText())
+        .map(request -> Json.parse(request.getBody()).at("/data/0/value").asString())
         .isEqualTo(Stream.ofNullable(expected).toList());
   }
 

@@ -93,7 +93,7 @@ class BenchCommandTest {
     if (path.equals("/v3/clusters/c1/broker-configs/durability"))
       return "{\"value\":\"sync\"}";
     if (method.equals("POST") && path.equals("/v3/clusters/c1/topics")) {
-      topics.put(Json.parse(body.getBytes(StandardCharsets.UTF_8)).path("topic_name").asText(), new AtomicInteger());
+      topics.put(Json.parse(body.getBytes(StandardCharsets.UTF_8)).path("topic_name").asString(), new AtomicInteger());
       return "{}";
     }
     if (method.equals("DELETE"))

@@ -1,8 +1,5 @@
 package io.ottla.cli;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.node.ArrayNode;
-import com.fasterxml.jackson.databind.node.ObjectNode;
 import com.sun.net.httpserver.HttpExchange;
 import com.sun.net.httpserver.HttpServer;
 import io.ottla.cli.terminal.Json;
@@ -18,6 +15,9 @@ import java.util.Random;
 import java.util.Set;
 import java.util.concurrent.Executors;
 import java.util.concurrent.locks.LockSupport;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.node.ArrayNode;
+import tools.jackson.databind.node.ObjectNode;
 
 /**
  * A broker's produce and read as the command sees them, for tests of order and completeness: records go to the
@@ -170,7 +170,7 @@ final class FakeBroker implements AutoCloseable {
 
   private JsonNode produce(JsonNode records) {
     List<String> keys = new ArrayList<>();
-    records.forEach(entry -> keys.add(entry.path("key").asText()));
+    records.forEach(entry -> keys.add(entry.path("key").asString()));
     begin(keys);
     // Requests overtake each other, as they may on a network.
     LockSupport.parkNanos(random.nextInt(3_000_000));
@@ -190,7 +190,7 @@ final class FakeBroker implements AutoCloseable {
     ArrayNode offsets = answer.putArray("offsets");
     for (JsonNode entry : records) {
       int partition = entry.has("partition") ? entry.path("partition").asInt()
-          : Math.floorMod(entry.path("key").asText().hashCode(), partitions.size());
+          : Math.floorMod(entry.path("key").asString().hashCode(), partitions.size());
       List<JsonNode> log = partitions.get(partition);
       offsets.addObject().put("partition", partition).put("offset", log.size()).putNull("error_code");
       log.add(((ObjectNode) entry).put("topic", "t").put("partition", partition).put("offset", log.size()));

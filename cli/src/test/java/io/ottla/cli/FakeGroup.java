@@ -1,8 +1,5 @@
 package io.ottla.cli;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.node.ArrayNode;
-import com.fasterxml.jackson.databind.node.ObjectNode;
 import com.sun.net.httpserver.HttpExchange;
 import io.ottla.cli.terminal.Json;
 import java.io.IOException;
@@ -12,6 +9,9 @@ import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.node.ArrayNode;
+import tools.jackson.databind.node.ObjectNode;
 
 /**
  * Consumer group {@code g} as the command sees it: one member at a time, which has all partitions of topic {@code t}.
@@ -91,11 +91,11 @@ final class FakeGroup {
     }
     switch (call) {
       case "POST " -> {
-        member = body.path("name").asText();
+        member = body.path("name").asString();
         created.add(member);
         positions.clear();
         beforeLastPoll = Map.of();
-        continuesWithOldest = body.path("trimmed.offset.reset").asText(body.path("auto.offset.reset").asText())
+        continuesWithOldest = body.path("trimmed.offset.reset").asString(body.path("auto.offset.reset").asString())
             .equals("earliest");
       }
       case "DELETE ..." -> member = null;

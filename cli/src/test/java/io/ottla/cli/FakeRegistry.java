@@ -1,7 +1,5 @@
 package io.ottla.cli;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.node.ObjectNode;
 import com.sun.net.httpserver.HttpExchange;
 import com.sun.net.httpserver.HttpServer;
 import io.ottla.cli.terminal.Json;
@@ -19,6 +17,8 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.stream.Stream;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.node.ObjectNode;
 
 /**
  * A schema registry with the rules that an import depends on: modes, references and soft deletion. It stores a text
@@ -66,7 +66,7 @@ final class FakeRegistry implements AutoCloseable {
   }
 
   synchronized List<String> contents() {
-    return versions.stream().map(one -> one.path("subject").asText() + " v" + one.path("version") + " id"
+    return versions.stream().map(one -> one.path("subject").asString() + " v" + one.path("version") + " id"
         + one.path("id") + (isDeleted(one) ? " deleted" : "")).sorted().toList();
   }
 
@@ -91,7 +91,7 @@ final class FakeRegistry implements AutoCloseable {
       ((ObjectNode) body).put("schema", "normalized" + text(body));
     }
     if (body.has("origin")) {
-      origins.add(((ObjectNode) body).remove("origin").asText());
+      origins.add(((ObjectNode) body).remove("origin").asString());
     }
     Object result;
     if (method.equals("GET")) {
@@ -128,10 +128,10 @@ final class FakeRegistry implements AutoCloseable {
         default -> List.of("AVRO");
       };
       default -> switch (path.size()) {
-        case 1 -> versions.stream().map(one -> one.path("subject").asText()).distinct().sorted()
+        case 1 -> versions.stream().map(one -> one.path("subject").asString()).distinct().sorted()
             .skip(query.contains("offset=") ? Long.parseLong(query.replaceAll("\\D", "")) : 0).limit(PAGE).toList();
         case 3 -> found.isEmpty() ? 40_401 : found.stream().map(one -> one.path("version")).toList();
-        default -> found.stream().filter(one -> one.path("version").asText().equals(path.get(3)))
+        default -> found.stream().filter(one -> one.path("version").asString().equals(path.get(3)))
             .<Object>map(one -> one.deepCopy().without("deleted")).findFirst().orElse(40_402);
       };
     };
@@ -141,7 +141,7 @@ final class FakeRegistry implements AutoCloseable {
     ObjectNode export = withSettings(Json.object().put("nextId", nextId), "");
     Set<String> subjects = new TreeSet<>(normalizing);
     Stream.of(levels, modes).forEach(settings -> subjects.addAll(settings.keySet()));
-    versions.forEach(one -> subjects.add(one.path("subject").asText()));
+    versions.forEach(one -> subjects.add(one.path("subject").asString()));
     subjects.remove("");
     Map<Integer, ObjectNode> schemas = new TreeMap<>();
     for (String subject : subjects) {
@@ -170,14 +170,14 @@ final class FakeRegistry implements AutoCloseable {
   private Object write(String method, List<String> path, String subject, String query, JsonNode body) {
     String mode = modes.getOrDefault(subject, modes.getOrDefault("", "READWRITE"));
     if (path.getFirst().equals("mode")) {
-      modes.put(subject, body.path("mode").asText());
+      modes.put(subject, body.path("mode").asString());
     } else if (mode.equals("READONLY") || (method.equals("POST") && !query.contains("force=true"))) {
       return 42_205;
     } else if (path.getFirst().equals("schemas")) {
       nextId = body.path("nextId").asInt();
     } else if (path.getFirst().equals("config")) {
       if (body.has("compatibility"))
-        levels.put(subject, body.path("compatibility").asText());
+        levels.put(subject, body.path("compatibility").asString());
       if (body.has("normalize"))
         normalizing.add(subject);
     } else if (method.equals("DELETE")) {
@@ -185,12 +185,12 @@ final class FakeRegistry implements AutoCloseable {
         return 42_206;
       if (subject.endsWith("-key") && !query.contains("force=true"))
         return 42_206;
-      of(subject, true).filter(one -> one.path("version").asText().equals(path.get(3)))
+      of(subject, true).filter(one -> one.path("version").asString().equals(path.get(3)))
           .forEach(one -> one.put("deleted", true));
     } else if (body.has("ruleSet")) {
       return 42_210;
     } else if (body.path("references").valueStream()
-        .anyMatch(one -> of(one.path("subject").asText(), true).noneMatch(it -> it.path("version").asInt() == 1))) {
+        .anyMatch(one -> of(one.path("subject").asString(), true).noneMatch(it -> it.path("version").asInt() == 1))) {
       return 42_201;
     } else {
       versions.add(((ObjectNode) body).put("subject", subject).put("schema", text(body)));
@@ -200,11 +200,11 @@ final class FakeRegistry implements AutoCloseable {
 
   private Stream<ObjectNode> of(String subject, boolean withDeleted) {
     return versions.stream()
-        .filter(one -> one.path("subject").asText().equals(subject) && (withDeleted || !isDeleted(one)));
+        .filter(one -> one.path("subject").asString().equals(subject) && (withDeleted || !isDeleted(one)));
   }
 
   private static boolean references(JsonNode version, String subject) {
-    return version.path("references").findValuesAsText("subject").contains(subject);
+    return version.path("references").findValuesAsString("subject").contains(subject);
   }
 
   private static boolean isDeleted(JsonNode version) {
@@ -212,6 +212,6 @@ final class FakeRegistry implements AutoCloseable {
   }
 
   private static String text(JsonNode version) {
-    return version.path("schema").asText().replace(" ", "");
+    return version.path("schema").asString().replace(" ", "");
   }
 }

@@ -15,7 +15,6 @@ import static com.github.tomakehurst.wiremock.client.WireMock.urlEqualTo;
 import static com.github.tomakehurst.wiremock.client.WireMock.urlPathEqualTo;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import com.github.tomakehurst.wiremock.client.MappingBuilder;
 import com.github.tomakehurst.wiremock.client.ResponseDefinitionBuilder;
 import com.github.tomakehurst.wiremock.http.Fault;
@@ -35,6 +34,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
+import tools.jackson.databind.JsonNode;
 
 /** Commands that change topics, partitions and brokers: what they ask for, what they say, and how they exit. */
 class MaintenanceCommandsTest {
@@ -416,7 +416,7 @@ class MaintenanceCommandsTest {
     answers(post(urlPathEqualTo(BROKERS + "/3/decommission")), jsonResponse(draining(4, ""), 202));
     Outcome outcome = run("brokers", "decommission", "3", "--wait", "--json");
     assertThat(outcome.exitCode()).isEqualTo(ExitCode.OK);
-    assertThat(json(outcome).path("state").asText()).isEqualTo("UNREGISTERED");
+    assertThat(json(outcome).path("state").asString()).isEqualTo("UNREGISTERED");
   }
 
   @Test

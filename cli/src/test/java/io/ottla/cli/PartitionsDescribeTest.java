@@ -71,9 +71,9 @@ class PartitionsDescribeTest {
     Outcome outcome = describe("--json");
     assertThat(outcome.exitCode()).isEqualTo(ExitCode.FAILED);
     var partition = Json.parse(outcome.out().getBytes(StandardCharsets.UTF_8)).path("partitions").path(0);
-    assertThat(partition.path("replicas_are").asText()).isEqualTo("different");
+    assertThat(partition.path("replicas_are").asString()).isEqualTo("different");
     assertThat(partition.path("replicas").path(1).path("log_end_offset").asLong()).isEqualTo(9);
-    assertThat(partition.path("replicas").path(1).path("digest").asText()).isEqualTo("ab");
+    assertThat(partition.path("replicas").path(1).path("digest").asString()).isEqualTo("ab");
   }
 
   @Test

@@ -2,7 +2,6 @@ package io.ottla.cli;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import io.ottla.cli.Cli.Outcome;
 import io.ottla.cli.terminal.ExitCode;
 import io.ottla.cli.terminal.Json;
@@ -18,13 +17,14 @@ import java.util.Random;
 import java.util.stream.Collectors;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import tools.jackson.databind.JsonNode;
 
 class ProduceOrderTest {
   @TempDir
   private Path home;
 
   private static byte[] decoded(JsonNode field) {
-    return Base64.getDecoder().decode(field.asText());
+    return Base64.getDecoder().decode(field.asString());
   }
 
   private static String text(JsonNode field) {

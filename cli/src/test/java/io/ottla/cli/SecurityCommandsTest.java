@@ -210,8 +210,8 @@ class SecurityCommandsTest {
     String[] add = {"acls", "add", "--json", "--topic", "t", "--allow-principal", "User:bob", "--deny-principal",
         "User:eve", "--deny-host", "198.51.100.3"};
     assertThat(Json.mapper().readTree(run(add)).valueStream().map(
-        acl -> acl.path("permission").asText() + " " + acl.path("principal").asText() + " "
-            + acl.path("host").asText()))
+        acl -> acl.path("permission").asString() + " " + acl.path("principal").asString() + " "
+            + acl.path("host").asString()))
         .containsExactly("ALLOW User:bob *", "DENY User:eve 198.51.100.3");
 
     Outcome mismatch = SERVER.run(new Cli(home), "acls", "add", "--topic", "t", "--allow-principal", "User:bob",

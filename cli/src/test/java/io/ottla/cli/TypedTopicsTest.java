@@ -10,7 +10,6 @@ import static com.github.tomakehurst.wiremock.client.WireMock.postRequestedFor;
 import static com.github.tomakehurst.wiremock.client.WireMock.urlPathEqualTo;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import com.github.tomakehurst.wiremock.verification.LoggedRequest;
 import io.ottla.cli.Cli.Outcome;
 import io.ottla.cli.client.AutoFormat;
@@ -28,6 +27,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.api.io.TempDir;
+import tools.jackson.databind.JsonNode;
 
 /** JSON in and out of a typed topic, for a user who cannot read the topic's settings. */
 @Timeout(120)
@@ -99,7 +99,7 @@ class TypedTopicsTest {
   }
 
   private static String text(JsonNode base64) throws IOException {
-    return base64.isTextual() ? new String(base64.binaryValue(), StandardCharsets.UTF_8) : "-";
+    return base64.isString() ? new String(base64.binaryValue(), StandardCharsets.UTF_8) : "-";
   }
 
   @Test

@@ -2,7 +2,6 @@ package io.ottla.cluster;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import io.ottla.cluster.kit.Prometheus;
 import io.ottla.deploy.AlertRules;
 import java.util.ArrayList;
@@ -11,6 +10,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.function.Predicate;
 import java.util.regex.Pattern;
+import tools.jackson.databind.JsonNode;
 
 /**
  * Watches the metrics of alerts from before a fault until they have moved. Its waits count completed scrapes instead of

@@ -2,7 +2,6 @@ package io.ottla.cluster;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import com.sun.net.httpserver.HttpServer;
 import io.ottla.cli.client.ClusterClient;
 import io.ottla.cli.terminal.ExitCode;
@@ -34,6 +33,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.api.io.TempDir;
+import tools.jackson.databind.JsonNode;
 
 /** A backup brings everything back, into a cluster that has lost it. */
 @Tag("recovery")
@@ -128,14 +128,14 @@ class BackupIT {
       ottla("queues", "delete", "work", "--yes");
       assertThat(ottla("restore", backup, "--only-queues")).contains("restored 1 queues and 0 subscriptions");
       assertThat(api.get("/topics/dead/partitions/0/records?offset=0")).isEqualTo(deadLetters);
-      assertThat(api.get("/topics/jobs/schema").path("type").asText()).isEqualTo("object");
-      assertThat(receive().findValuesAsText("value")).containsExactly("3");
+      assertThat(api.get("/topics/jobs/schema").path("type").asString()).isEqualTo("object");
+      assertThat(receive().findValuesAsString("value")).containsExactly("3");
       JsonNode queue = api.get("/queues/work");
       assertThat(queue.path("max_deliveries").asInt()).isEqualTo(7);
       assertThat(queue.path("counts").toString()).contains("\"available\":0,\"leased\":1,\"delayed\":1");
       assertThat(ottla("queues", "redrive", "work")).contains("1 redriven, 0 no longer");
-      assertThat(receive().findValuesAsText("value")).containsExactly("2");
-      assertThat(api.get("/subscriptions/hook").path("state").asText()).isEqualTo("paused");
+      assertThat(receive().findValuesAsString("value")).containsExactly("2");
+      assertThat(api.get("/subscriptions/hook").path("state").asString()).isEqualTo("paused");
       assertThat(posted).isEmpty();
       send("POST", "/subscriptions/hook/resume", "{}");
       assertThat(posted.poll(30, TimeUnit.SECONDS)).isEqualTo("3");
@@ -159,7 +159,7 @@ class BackupIT {
     ottla("topics", "delete-records", "jobs", "--partition", "0:1", "--yes");
     send("PUT", "/queues/work", "{'topic':'jobs','max_deliveries':7,'dead_letter_topic':'dead'}");
     for (String action : List.of("ack", "reject")) {
-      send("POST", "/queues/work/" + action, "{'receipts':['" + receive().at("/0/receipt").asText() + "']}");
+      send("POST", "/queues/work/" + action, "{'receipts':['" + receive().at("/0/receipt").asString() + "']}");
     }
     Waiting.until("the dead record is settled", LIMIT,
         () -> api.get("/queues/work/positions").at("/positions/0").asLong() == 3);

@@ -2,8 +2,6 @@ package io.ottla.cluster;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.ottla.cli.client.ClusterClient;
 import io.ottla.cli.client.Maintenance;
 import io.ottla.cli.client.Maintenance.Changes;
@@ -29,6 +27,8 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.node.ObjectNode;
 
 /**
  * Property: after any history of settings, records and groups, a restore into a cluster with other defaults yields the
@@ -174,11 +174,11 @@ class BackupPropertyIT {
       Map<String, Object> state = new TreeMap<>();
       for (String topic : names) {
         maintenance.configs(topic)
-            .forEach(one -> state.put(topic + " " + one.path("name").asText(), one.path("value").asText()));
+            .forEach(one -> state.put(topic + " " + one.path("name").asString(), one.path("value").asString()));
         List<List<JsonNode>> partitions = IntStream.range(0, topics.describe(topic).path("partitions").size())
             .mapToObj(partition -> records(topic, partition)).toList();
         for (String group : TopicHistory.GROUPS) {
-          for (JsonNode position : positions(group).filter(one -> one.path("topic_name").asText().equals(topic))
+          for (JsonNode position : positions(group).filter(one -> one.path("topic_name").asString().equals(topic))
               .toList()) {
             int partition = position.path("partition_id").asInt();
             long left = partitions.get(partition).stream()

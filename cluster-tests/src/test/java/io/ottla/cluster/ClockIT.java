@@ -2,7 +2,6 @@ package io.ottla.cluster;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import io.ottla.cluster.kit.ClusterHarness;
 import io.ottla.cluster.kit.Http;
 import io.ottla.cluster.kit.Node;
@@ -16,6 +15,7 @@ import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
+import tools.jackson.databind.JsonNode;
 
 /**
  * A leader's wall clock jumps by more than {@code retention.ms}, back and ahead: writes go on, and nothing young is

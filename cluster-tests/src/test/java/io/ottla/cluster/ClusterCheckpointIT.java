@@ -2,8 +2,6 @@ package io.ottla.cluster;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.ottla.cli.client.ClusterClient;
 import io.ottla.cli.client.Reply;
 import io.ottla.cli.terminal.Json;
@@ -24,6 +22,8 @@ import java.util.Objects;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.node.ObjectNode;
 
 /** One restore reads checkpoints and backups, so a checkpoint must have everything that {@code ottla backup} writes. */
 @Tag("recovery")
@@ -51,13 +51,13 @@ class ClusterCheckpointIT {
       createState(directory);
       ottla("backup", directory.resolve("backup").toString());
       ObjectNode backup = (ObjectNode) Json.mapper().readTree(directory.resolve("backup/cluster.json").toFile());
-      assertThat(backup.without("begun_at").fieldNames()).toIterable().contains("security", "registry",
+      assertThat(backup.without("begun_at").propertyNames()).contains("security", "registry",
           "group_configs", "queues", "subscriptions");
 
       Waiting.holdsWithin(LIMIT, () -> missing("", backup, checkpoint()).isEmpty());
       assertThat(missing("", backup, checkpoint())).isEmpty();
       assertThat(read().json().toString()).doesNotContain("whsec_", HEADER_VALUE, "pbkdf2", "verifier");
-      assertThat(api().get("/storage/clusters").path("clusters").findValuesAsText("cluster_id"))
+      assertThat(api().get("/storage/clusters").path("clusters").findValuesAsString("cluster_id"))
           .containsExactly(api().clusterId());
       assertThat(api().read("/storage/clusters/other/checkpoint", ClusterClient.JSON).status()).isEqualTo(404);
       failed = false;
@@ -105,7 +105,7 @@ class ClusterCheckpointIT {
           Files.readString(Path.of(Objects.requireNonNull(cluster.environment().get("OTTLA_CONTROLLER_SECRET_FILE")))
               .resolveSibling("broker")));
       byte[] credentials = SecretBox.decrypt(secrets, api().clusterId(),
-          checkpoint.at("/encrypted_credentials/1").asText()).orElse(null);
+          checkpoint.at("/encrypted_credentials/1").asString()).orElse(null);
       if (credentials != null) {
         checkpoint.withObjectProperty("security").setAll((ObjectNode) Json.parse(credentials));
       }

@@ -2,7 +2,6 @@ package io.ottla.cluster;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import io.ottla.broker.coordinator.StatePartition;
 import io.ottla.cli.client.HttpTransport.Result;
 import io.ottla.cli.client.Reply;
@@ -29,6 +28,7 @@ import org.apache.kafka.clients.producer.ProducerRecord;
 import org.apache.kafka.common.ElectionType;
 import org.apache.kafka.common.serialization.StringDeserializer;
 import org.apache.kafka.common.serialization.StringSerializer;
+import tools.jackson.databind.JsonNode;
 
 /** A transactional producer, a group's consumer and a queue's worker, whose coordinators start on one broker. */
 final class CoordinatedClients implements AutoCloseable {
@@ -104,11 +104,11 @@ final class CoordinatedClients implements AutoCloseable {
     Set<String> received = new HashSet<>();
     Waiting.until("the queue delivers " + values, LIMIT, () -> {
       JsonNode messages = send("POST", queue + "/receive", Map.of("max_records", 100, "format", "text"));
-      List<String> receipts = messages.findValuesAsText("receipt");
+      List<String> receipts = messages.findValuesAsString("receipt");
       if (!receipts.isEmpty()) {
         send("POST", queue + "/ack", Map.of("receipts", receipts));
       }
-      received.addAll(messages.findValuesAsText("value"));
+      received.addAll(messages.findValuesAsString("value"));
       return received.containsAll(values);
     });
   }

@@ -2,7 +2,6 @@ package io.ottla.cluster;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import io.ottla.cli.client.HttpTransport.Result;
 import io.ottla.cli.client.Reply;
 import io.ottla.cluster.history.Terms;
@@ -28,6 +27,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import tools.jackson.databind.JsonNode;
 
 /** Three combined nodes route around an impaired broker, while clients with default timeouts use its coordinators. */
 @Tag("replication")
@@ -116,12 +116,12 @@ class DegradedBrokerIT {
     assertThat(Ottla.run(List.of("status", "--json", "--server", healthy.clientUrl()))).contains(message);
     JsonNode check = get(cluster.api(healthy).clusterUrl() + "/brokers/" + healthy.id() + "/restart-check");
     assertThat(check.path("is_safe").asBoolean()).isFalse();
-    assertThat(check.path("degraded").asText()).startsWith(message);
-    assertThat(get(healthy.clientUrl() + "/ottla/v1/history").findValuesAsText("degraded_reason").getFirst())
+    assertThat(check.path("degraded").asString()).startsWith(message);
+    assertThat(get(healthy.clientUrl() + "/ottla/v1/history").findValuesAsString("degraded_reason").getFirst())
         .startsWith(reason);
-    assertThat(get(victim.managementUrl() + "/actuator/health/latency").path("status").asText()).isEqualTo("DEGRADED");
-    assertThat(get(victim.clientUrl() + "/livez").path("status").asText()).isEqualTo("UP");
-    assertThat(get(victim.managementUrl() + "/actuator/health/broker").path("status").asText()).isEqualTo("UP");
+    assertThat(get(victim.managementUrl() + "/actuator/health/latency").path("status").asString()).isEqualTo("DEGRADED");
+    assertThat(get(victim.clientUrl() + "/livez").path("status").asString()).isEqualTo("UP");
+    assertThat(get(victim.managementUrl() + "/actuator/health/broker").path("status").asString()).isEqualTo("UP");
     assertThat(cluster.api(victim).produce(TOPIC, List.of(BrokerApi.KeyedValue.text("k", "forwarded")), LIMIT))
         .allMatch(WriteOutcome.Acknowledged.class::isInstance);
   }

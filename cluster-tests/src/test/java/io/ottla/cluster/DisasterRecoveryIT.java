@@ -2,7 +2,6 @@ package io.ottla.cluster;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import io.ottla.broker.remote.bucket.AdoptionMarker;
 import io.ottla.broker.remote.bucket.Content;
 import io.ottla.broker.remote.s3.S3Bucket;
@@ -34,6 +33,7 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import tools.jackson.databind.JsonNode;
 
 /** Follows the guide to disaster recovery: a drill while the source runs, and then the loss of all its machines. */
 @Tag("recovery")
@@ -108,7 +108,7 @@ class DisasterRecoveryIT {
 
     source.send("POST", "/transactions", "{'records':[{'topic':'fees','value':1}],"
         + "'commit':{'group':'billing','offsets':[{'topic':'orders','partition':0,'next_offset':3}]}}");
-    source.send("POST", "/queues/work/reject", "{'receipts':['" + source.receive().at("/0/receipt").asText() + "']}");
+    source.send("POST", "/queues/work/reject", "{'receipts':['" + source.receive().at("/0/receipt").asString() + "']}");
     Waiting.until("a checkpoint has the newest positions", LIMIT, () -> {
       JsonNode stored = source.api.get("/storage/clusters/" + source.api.clusterId() + "/checkpoint");
       return stored.at("/checkpoint/groups/0/offsets/0/offset").asLong() == 3
@@ -122,7 +122,7 @@ class DisasterRecoveryIT {
     target.ottla("restore", url());
     assertThat(List.of(target.end("fees"), target.end("dead"))).containsOnly(0L);
     assertThat(target.committed()).containsEntry("orders", 1L);
-    assertThat(target.receive().valueStream().map(job -> job.path("value").asText())).containsExactly("0");
+    assertThat(target.receive().valueStream().map(job -> job.path("value").asString())).containsExactly("0");
     passed = true;
   }
 
@@ -161,7 +161,7 @@ class DisasterRecoveryIT {
     site.commit("scratch", 4);
     site.send("PUT", "/queues/work", "{'topic':'orders','dead_letter_topic':'dead'}");
     for (String action : List.of("ack", "reject")) {
-      site.send("POST", "/queues/work/" + action, "{'receipts':['" + site.receive().at("/0/receipt").asText() + "']}");
+      site.send("POST", "/queues/work/" + action, "{'receipts':['" + site.receive().at("/0/receipt").asString() + "']}");
     }
     Waiting.until("the dead record is settled", LIMIT,
         () -> site.api.get("/queues/work/positions").at("/positions/0").asLong() == 3);
@@ -244,11 +244,11 @@ class DisasterRecoveryIT {
         .isEqualTo(ExitCode.DENIED);
     List<String> delivered = new ArrayList<>();
     for (int i = 0; i < 3; i++) {
-      delivered.addAll(site.receive().findValuesAsText("value"));
+      delivered.addAll(site.receive().findValuesAsString("value"));
     }
     assertThat(delivered).containsExactly("3", "4", "700");
     assertThat(site.ottla("queues", "redrive", "work")).contains("1 redriven");
-    assertThat(site.receive().findValuesAsText("value")).containsExactly("2");
+    assertThat(site.receive().findValuesAsString("value")).containsExactly("2");
     site.send("POST", "/topics/orders/partitions/0/records", "8");
     assertThat(site.end("orders")).isEqualTo(10);
   }
@@ -272,7 +272,7 @@ class DisasterRecoveryIT {
   private static Map<String, Integer> counts(Site site) {
     Map<String, Integer> latest = new TreeMap<>();
     site.api.get("/topics/" + APP + "-output/partitions/0/records?offset=0&format=text")
-        .forEach(record -> latest.put(record.path("key").asText(), record.path("value").asInt()));
+        .forEach(record -> latest.put(record.path("key").asString(), record.path("value").asInt()));
     return latest;
   }
 
@@ -393,7 +393,7 @@ class DisasterRecoveryIT {
     Map<String, Long> committed() {
       Map<String, Long> offsets = new TreeMap<>();
       api.get(api.cluster() + "/consumer-groups/billing/offsets").path("offsets")
-          .forEach(one -> offsets.put(one.path("topic_name").asText(), one.path("offset").asLong()));
+          .forEach(one -> offsets.put(one.path("topic_name").asString(), one.path("offset").asLong()));
       return offsets;
     }
 

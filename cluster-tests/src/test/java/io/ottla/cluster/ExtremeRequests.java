@@ -1,6 +1,6 @@
 package io.ottla.cluster;
 
-import com.fasterxml.jackson.databind.ObjectMapper;
+import io.ottla.formats.json.JsonDefaults;
 import java.net.URLEncoder;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
@@ -9,6 +9,7 @@ import java.util.Random;
 import java.util.function.IntFunction;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
+import tools.jackson.databind.ObjectMapper;
 
 /**
  * A seeded generator of group, ACL and admin requests whose names, texts and lists are mostly as long as the API
@@ -18,7 +19,7 @@ final class ExtremeRequests {
   /** The topic that the generated offsets refer to. */
   static final String TOPIC = "wide";
   static final int PARTITIONS = 400;
-  private static final ObjectMapper JSON = new ObjectMapper();
+  private static final ObjectMapper JSON = JsonDefaults.mapper().build();
   private static final int GROUPS = 40;
 
   /** @param kind names the operation in the test's statistics */

@@ -50,7 +50,7 @@ class ExtremeRequestsIT {
   void noProcessExitsAndOneBrokerRestartsWithAllTheState() throws Exception {
     Node first = cluster.brokers().getFirst();
     String clusterId = cluster.http().getJson(first.clientUrl() + "/v3/clusters", LIMIT).at("/data/0/cluster_id")
-        .asText();
+        .asString();
     assertThat(cluster.api(first).createTopic(ExtremeRequests.TOPIC, ExtremeRequests.PARTITIONS, 2, LIMIT).kind())
         .isEqualTo(TopicOutcome.Kind.ACKNOWLEDGED);
     awaitCommit(first, 7);

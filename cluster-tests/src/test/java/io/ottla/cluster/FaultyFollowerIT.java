@@ -88,7 +88,7 @@ class FaultyFollowerIT {
   /** The first broker leads both topics; the last holds only one of them. */
   private void create(String topic, String brokers) {
     String clusters = cluster.brokers().getFirst().clientUrl() + "/v3/clusters";
-    String id = cluster.http().getJson(clusters, LIMIT).path("data").path(0).path("cluster_id").asText();
+    String id = cluster.http().getJson(clusters, LIMIT).path("data").path(0).path("cluster_id").asString();
     Result result = cluster.http().post(clusters + "/" + id + "/topics", "application/json",
         "{\"topic_name\":\"" + topic + "\",\"replicas_assignments\":{\"0\":[" + brokers + "]}}", LIMIT);
     assertThat(result).isInstanceOfSatisfying(Result.Responded.class,

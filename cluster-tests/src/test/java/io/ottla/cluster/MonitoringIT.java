@@ -2,7 +2,6 @@ package io.ottla.cluster;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import io.ottla.cluster.kit.BrokerApi.KeyedValue;
 import io.ottla.cluster.kit.ClusterHarness;
 import io.ottla.cluster.kit.Fixture;
@@ -23,6 +22,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.api.io.TempDir;
+import tools.jackson.databind.JsonNode;
 
 /** Every panel of the dashboard has data of a cluster that is used, and no alert fires for one that is well. */
 @Tag(Fixture.TAG)
@@ -73,11 +73,11 @@ class MonitoringIT {
     List<String> empty = new ArrayList<>();
     for (JsonNode panel : dashboard().path("panels")) {
       for (JsonNode target : panel.path("targets")) {
-        String query = target.path("expr").asText().replace("$cluster", "local").replace("$topic", ".*")
+        String query = target.path("expr").asString().replace("$cluster", "local").replace("$topic", ".*")
             .replace("$group", ".*").replace("$__rate_interval", "20s");
         // This cluster has no bucket, so it has no metrics of tiered storage.
         if (!query.contains("ottla_remote_") && prometheus.query(query).isEmpty()) {
-          empty.add(panel.path("title").asText() + ": " + query);
+          empty.add(panel.path("title").asString() + ": " + query);
         }
       }
     }

@@ -2,7 +2,6 @@ package io.ottla.cluster;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import io.ottla.cluster.kit.ClusterHarness;
 import io.ottla.cluster.kit.Fixture;
 import io.ottla.cluster.kit.FreePorts;
@@ -20,6 +19,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.api.io.TempDir;
+import tools.jackson.databind.JsonNode;
 
 /** Runs the manual's queue workers and webhook receiver against a node. Only ports and names are changed. */
 @Tag(Fixture.TAG)

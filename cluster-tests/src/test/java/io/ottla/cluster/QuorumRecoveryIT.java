@@ -3,7 +3,6 @@ package io.ottla.cluster;
 import static io.ottla.cluster.kit.QuorumRecoveries.imageOf;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import io.ottla.cluster.kit.Account;
 import io.ottla.cluster.kit.BrokerApi;
 import io.ottla.cluster.kit.BrokerApi.KeyedValue;
@@ -36,6 +35,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.api.io.TempDir;
+import tools.jackson.databind.JsonNode;
 
 /** A secured cluster loses two controllers, and later all three. Both times, the manual's commands recover it. */
 @Tag("quorum")

@@ -143,7 +143,7 @@ class RegistryFailoverIT {
               CALL) instanceof Result.Responded(Reply reply) && reply.status() != 503 ? reply : null,
           () -> "");
       assertThat(found.status()).as("id %s on %s: %s", id, broker, found.text()).isEqualTo(200);
-      assertThat(found.json().path("schema").asText()).contains("\"" + name + "\"");
+      assertThat(found.json().path("schema").asString()).contains("\"" + name + "\"");
     }
   }
 }

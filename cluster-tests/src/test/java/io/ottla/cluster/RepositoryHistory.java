@@ -1,6 +1,5 @@
 package io.ottla.cluster;
 
-import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.ottla.common.wire.WireJson;
 import java.io.BufferedReader;
 import java.io.IOException;
@@ -12,6 +11,7 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.Stream;
+import tools.jackson.databind.node.ObjectNode;
 
 /**
  * Real input: every line that a commit of this repository added, oldest first, as one JSON object; without a history,

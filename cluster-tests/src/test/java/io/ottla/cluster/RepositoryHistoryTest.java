@@ -2,7 +2,6 @@ package io.ottla.cluster;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import com.fasterxml.jackson.core.JsonProcessingException;
 import io.ottla.cluster.RepositoryHistory.Line;
 import io.ottla.cluster.kit.ClusterHarness;
 import io.ottla.common.wire.WireJson;
@@ -12,11 +11,12 @@ import java.nio.file.Path;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import tools.jackson.core.JacksonException;
 
 /** The real input is large enough, numbered, and keyed by the field it says. */
 class RepositoryHistoryTest {
   @Test
-  void thisRepositoryGivesEnoughLines() throws JsonProcessingException {
+  void thisRepositoryGivesEnoughLines() throws JacksonException {
     check(RepositoryHistory.of(ClusterHarness.projectRoot(), 10_000), 10_000);
   }
 
@@ -28,12 +28,12 @@ class RepositoryHistoryTest {
     check(RepositoryHistory.of(root, 10), 10);
   }
 
-  private static void check(List<Line> lines, int atLeast) throws JsonProcessingException {
+  private static void check(List<Line> lines, int atLeast) throws JacksonException {
     assertThat(lines).hasSizeGreaterThanOrEqualTo(atLeast);
     for (int i = 0; i < lines.size(); i++) {
       var json = WireJson.mapper().readTree(lines.get(i).json());
       assertThat(json.path("number").intValue()).isEqualTo(i);
-      assertThat(json.path("file").textValue()).isEqualTo(lines.get(i).key()).isNotEmpty();
+      assertThat(json.path("file").stringValue()).isEqualTo(lines.get(i).key()).isNotEmpty();
     }
   }
 }

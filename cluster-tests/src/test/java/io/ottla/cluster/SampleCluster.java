@@ -2,7 +2,6 @@ package io.ottla.cluster;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import io.ottla.cli.client.ClusterClient;
 import io.ottla.cli.local.DataDirectory;
 import io.ottla.cli.terminal.ExitCode;
@@ -17,6 +16,7 @@ import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import tools.jackson.databind.JsonNode;
 
 /** One combined node with a bucket and ACLs, which writes or restores the samples of {@link StoredSamplesIT}. */
 final class SampleCluster implements AutoCloseable {

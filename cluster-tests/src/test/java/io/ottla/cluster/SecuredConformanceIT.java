@@ -3,12 +3,12 @@ package io.ottla.cluster;
 import static io.ottla.cluster.ConformanceCluster.CLIENT;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import com.fasterxml.jackson.databind.ObjectMapper;
 import io.ottla.broker.http.api.Conformance;
 import io.ottla.broker.http.api.Conformance.Scenario;
 import io.ottla.cluster.kit.Fixture;
 import io.ottla.cluster.kit.Node;
 import io.ottla.common.config.Dialect;
+import io.ottla.formats.json.JsonDefaults;
 import java.net.URI;
 import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
@@ -45,8 +45,8 @@ class SecuredConformanceIT {
 
   @BeforeAll
   static void createUser() throws Exception {
-    clusterPath = "/v3/clusters/" + new ObjectMapper()
-        .readTree(asSuperUser("GET", "/v3/clusters", "application/json", "")).at("/data/0/cluster_id").asText();
+    clusterPath = "/v3/clusters/" + JsonDefaults.mapper().build()
+        .readTree(asSuperUser("GET", "/v3/clusters", "application/json", "")).at("/data/0/cluster_id").asString();
     createUser("app");
   }
 

@@ -3,8 +3,6 @@ package io.ottla.cluster;
 import static io.ottla.cluster.kit.JsonAssertions.assertIncludes;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.ottla.broker.remote.bucket.Content;
 import io.ottla.broker.remote.s3.S3Bucket;
 import io.ottla.cli.terminal.Json;
@@ -24,6 +22,8 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.node.ObjectNode;
 
 /** Restores the backup and the bucket that {@link SampleWriterIT} has written with each release. */
 @Tag("recovery")
@@ -84,7 +84,7 @@ class StoredSamplesIT {
     ObjectNode expected = cluster(stored).without(List.of("format", "cluster_id", "begun_at"));
     expected.findParent("due_at").remove("due_at");
     for (JsonNode queue : expected.path("queues")) {
-      if (queue.path("name").asText().equals("work")) { // a restore changes its offsets and signers
+      if (queue.path("name").asString().equals("work")) { // a restore changes its offsets and signers
         for (String field : List.of("copies", "dead_letters/windows", "dead_letters/redrive_offsets")) {
           assertIncludes(target.api().get("/queues/work/checkpoint").at("/" + field),
               queue.requiredAt("/checkpoint/" + field), field);
@@ -93,7 +93,7 @@ class StoredSamplesIT {
       }
     }
     assertIncludes(cluster(again), expected, "");
-    assertThat(cluster(again).path("topics").findValuesAsText("key.format"))
+    assertThat(cluster(again).path("topics").findValuesAsString("key.format"))
         .hasSize(expected.path("topics").size()).containsOnly("json");
     for (String topic : List.of("orders", "prices", "dead", "empty")) {
       assertThat(records(again, topic)).as(topic).containsExactlyInAnyOrderElementsOf(records(stored, topic));
@@ -109,10 +109,10 @@ class StoredSamplesIT {
     assertThat(offsets.path("end_offset").asLong()).isEqualTo(firstOffset + 4);
     assertThat(target.api().get("/queues/work/checkpoint").at("/unsettled/0/copy/offset").asLong()).isEqualTo(1);
     target.ottla("queues", "resume", "work");
-    assertThat(Stream.generate(() -> target.receive("work").path("value").asText()).limit(3))
+    assertThat(Stream.generate(() -> target.receive("work").path("value").asString()).limit(3))
         .containsExactlyInAnyOrder("0", "1", "4");
     assertThat(target.ottla("queues", "redrive", "work")).contains("1 redriven");
-    assertThat(target.receive("work").path("value").asText()).isEqualTo("2");
+    assertThat(target.receive("work").path("value").asString()).isEqualTo("2");
   }
 
   private static ObjectNode cluster(Path backup) throws IOException {

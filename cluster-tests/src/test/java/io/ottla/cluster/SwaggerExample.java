@@ -2,7 +2,6 @@ package io.ottla.cluster;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import java.net.URI;
 import java.net.URLEncoder;
 import java.net.http.HttpRequest;
@@ -13,6 +12,7 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Locale;
 import java.util.StringJoiner;
+import tools.jackson.databind.JsonNode;
 
 /** An operation with one of its example bodies, filled in as Swagger UI does. The body and its type may be empty. */
 record SwaggerExample(String method, String path, JsonNode operation, String contentType, String body) {
@@ -21,8 +21,8 @@ record SwaggerExample(String method, String path, JsonNode operation, String con
     List<SwaggerExample> all = new ArrayList<>();
     document.path("paths").forEachEntry((path, item) -> item
         .forEachEntry((method, operation) -> all.addAll(of(method.toUpperCase(Locale.ROOT), path, operation))));
-    List<String> tags = document.path("tags").findValuesAsText("name");
-    all.sort(Comparator.comparingInt(example -> tags.indexOf(example.operation().at("/tags/0").asText())));
+    List<String> tags = document.path("tags").findValuesAsString("name");
+    all.sort(Comparator.comparingInt(example -> tags.indexOf(example.operation().at("/tags/0").asString())));
     return all;
   }
 
@@ -40,7 +40,7 @@ record SwaggerExample(String method, String path, JsonNode operation, String con
   }
 
   String id() {
-    return operation.path("operationId").asText();
+    return operation.path("operationId").asString();
   }
 
   /** Returns whether Swagger UI sends nothing until the user fills in a required parameter. */
@@ -54,10 +54,10 @@ record SwaggerExample(String method, String path, JsonNode operation, String con
     String url = server + path;
     StringJoiner query = new StringJoiner("&", "?", "").setEmptyValue("");
     for (JsonNode parameter : operation.path("parameters")) {
-      String name = parameter.path("name").asText();
+      String name = parameter.path("name").asString();
       String value = value(parameter);
       if (!value.isEmpty()) {
-        switch (parameter.path("in").asText()) {
+        switch (parameter.path("in").asString()) {
           case "path" -> url = url.replace("{" + name + "}", value);
           case "query" -> query.add(name + "=" + URLEncoder.encode(value, UTF_8));
           default -> request.header(name, value);
@@ -73,7 +73,7 @@ record SwaggerExample(String method, String path, JsonNode operation, String con
   }
 
   private static String value(JsonNode parameter) {
-    return parameter.path("example").asText(parameter.at("/schema/default").asText());
+    return parameter.path("example").asString(parameter.at("/schema/default").asString());
   }
 
   @Override

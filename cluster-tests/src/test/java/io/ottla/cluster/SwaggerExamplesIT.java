@@ -3,7 +3,6 @@ package io.ottla.cluster;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import io.ottla.cluster.kit.ClusterHarness;
 import io.ottla.cluster.kit.SharedCluster;
 import java.io.InputStream;
@@ -22,6 +21,7 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
+import tools.jackson.databind.JsonNode;
 
 /** Sends every example of Swagger UI to a cluster that an application uses. No webhook destination is allowed. */
 @Tag("examples")
@@ -78,7 +78,7 @@ class SwaggerExamplesIT {
     run(APPLICATION);
     Map<String, Object> before = state();
     List<String> needInput = new ArrayList<>();
-    for (String group : get("/openapi/groups").findValuesAsText("url")) {
+    for (String group : get("/openapi/groups").findValuesAsString("url")) {
       boolean everyday = group.endsWith("/everyday");
       for (SwaggerExample example : SwaggerExample.allOf(get(group.substring("..".length())))) {
         if (example.needsInput()) {

@@ -2,7 +2,6 @@ package io.ottla.cluster;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import io.ottla.cli.client.HttpTransport.Result;
 import io.ottla.cli.client.Reply;
 import io.ottla.cluster.kit.BrokerApi.KeyedValue;
@@ -35,6 +34,7 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
+import tools.jackson.databind.JsonNode;
 
 /**
  * Settings of topics are in force. One that an earlier version committed and no log can apply stops no node: nodes
@@ -81,7 +81,7 @@ class TopicSettingsIT {
 
     assertThat(produce(broker, "stamped", "1").status()).isEqualTo(200);
     assertThat(records(broker, "stamped").get(0).path("timestamp").asLong()).isGreaterThan(1_700_000_000_000L);
-    assertThat(produce(broker, "young", "1").json().path("message").asText())
+    assertThat(produce(broker, "young", "1").json().path("message").asString())
         .contains("message.timestamp.before.max.ms allows 1000");
     String value = "\"" + "x".repeat(400) + "\"";
     for (int i = 0; i < 12; i++) {

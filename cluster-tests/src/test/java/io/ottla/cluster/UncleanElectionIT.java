@@ -45,7 +45,7 @@ class UncleanElectionIT {
     operator.await("partitions reassignments", "orders:0");
 
     assertThat(cluster.clientHttp().getJson(api().clusterUrl() + "/topics/orders/partitions/-/leader:candidates", LIMIT)
-        .path("candidates").findValuesAsText("end_offset")).hasSize(2).endsWith("3");
+        .path("candidates").findValuesAsString("end_offset")).hasSize(2).endsWith("3");
     assertThat(operator.run("partitions elect orders --unclean --yes")).contains("led by 101");
 
     operator.run("brokers decommission 101 --wait");

@@ -1,7 +1,6 @@
 package io.ottla.deploy;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.ObjectMapper;
+import io.ottla.formats.json.JsonDefaults;
 import java.io.IOException;
 import java.io.Reader;
 import java.io.UncheckedIOException;
@@ -10,6 +9,7 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import org.yaml.snakeyaml.Yaml;
+import tools.jackson.databind.JsonNode;
 
 /** The alerts in monitoring/. */
 public final class AlertRules {
@@ -28,8 +28,8 @@ public final class AlertRules {
   /** Returns an alert's PromQL expression. */
   public static String expression(String alert) {
     try {
-      return all().stream().filter(rule -> rule.path("alert").asText().equals(alert)).findFirst()
-          .orElseThrow(() -> new AssertionError("alerts.yml has no alert " + alert)).path("expr").asText();
+      return all().stream().filter(rule -> rule.path("alert").asString().equals(alert)).findFirst()
+          .orElseThrow(() -> new AssertionError("alerts.yml has no alert " + alert)).path("expr").asString();
     } catch (IOException e) {
       throw new UncheckedIOException(e);
     }
@@ -37,7 +37,7 @@ public final class AlertRules {
 
   static JsonNode read(String file) throws IOException {
     try (Reader yaml = Files.newBufferedReader(MONITORING.resolve(file))) {
-      return new ObjectMapper().valueToTree(new Yaml().<Object>load(yaml));
+      return JsonDefaults.mapper().build().valueToTree(new Yaml().<Object>load(yaml));
     }
   }
 }

@@ -2,9 +2,8 @@ package io.ottla.deploy;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.ObjectMapper;
 import io.ottla.cluster.kit.Programs;
+import io.ottla.formats.json.JsonDefaults;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -16,6 +15,7 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import tools.jackson.databind.JsonNode;
 
 /** Alerts and dashboard ask for metrics that there are, and each alert has a test of its own. */
 @Tag("operations")
@@ -26,9 +26,9 @@ class AlertRulesTest {
   @Test
   void expressionsNameMetricsThatThereAre() throws IOException {
     List<String> expressions = new ArrayList<>();
-    AlertRules.all().forEach(rule -> expressions.add(rule.path("expr").asText()));
-    new ObjectMapper().readTree(Files.readString(AlertRules.MONITORING.resolve("grafana/dashboards/ottla.json")))
-        .findValues("expr").forEach(expression -> expressions.add(expression.asText()));
+    AlertRules.all().forEach(rule -> expressions.add(rule.path("expr").asString()));
+    JsonDefaults.mapper().build().readTree(Files.readString(AlertRules.MONITORING.resolve("grafana/dashboards/ottla.json")))
+        .findValues("expr").forEach(expression -> expressions.add(expression.asString()));
     Set<String> named = new TreeSet<>();
     for (String expression : expressions) {
       Matcher metric = OWN.matcher(expression);
@@ -43,21 +43,21 @@ class AlertRulesTest {
 
   @Test
   void theDashboardUsesTheDataSourceThatTheUserSelects() throws IOException {
-    JsonNode dashboard = new ObjectMapper()
+    JsonNode dashboard = JsonDefaults.mapper().build()
         .readTree(Files.readString(AlertRules.MONITORING.resolve("grafana/dashboards/ottla.json")));
     assertThat(dashboard.findValues("datasource")).isNotEmpty()
-        .allSatisfy(source -> assertThat(source.path("uid").asText()).isEqualTo("${datasource}"));
-    assertThat(dashboard.at("/templating/list/0/name").asText()).isEqualTo("datasource");
-    assertThat(dashboard.at("/templating/list/0/type").asText()).isEqualTo("datasource");
+        .allSatisfy(source -> assertThat(source.path("uid").asString()).isEqualTo("${datasource}"));
+    assertThat(dashboard.at("/templating/list/0/name").asString()).isEqualTo("datasource");
+    assertThat(dashboard.at("/templating/list/0/type").asString()).isEqualTo("datasource");
   }
 
   @Test
   void everyAlertHasATestThatItFiresAndStaysSilent() throws IOException {
-    List<String> alerts = AlertRules.all().stream().map(rule -> rule.path("alert").asText()).toList();
+    List<String> alerts = AlertRules.all().stream().map(rule -> rule.path("alert").asString()).toList();
     List<String> tested = new ArrayList<>();
     for (JsonNode test : AlertRules.read("alerts-test.yml").path("tests")) {
-      tested.add(test.path("name").asText());
-      assertThat(test.path("promql_expr_test").toString()).contains("alertname=\\\"" + test.path("name").asText());
+      tested.add(test.path("name").asString());
+      assertThat(test.path("promql_expr_test").toString()).contains("alertname=\\\"" + test.path("name").asString());
       assertThat(test.path("input_series").toString()).contains("cluster=\\\"ill\\\"", "cluster=\\\"well\\\"");
     }
     assertThat(tested.stream().distinct()).containsExactlyElementsOf(alerts);

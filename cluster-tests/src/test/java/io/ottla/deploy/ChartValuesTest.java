@@ -3,7 +3,6 @@ package io.ottla.deploy;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import io.fabric8.kubernetes.api.model.ConfigMap;
 import io.fabric8.kubernetes.api.model.EnvVar;
 import io.fabric8.kubernetes.api.model.KeyToPath;
@@ -29,6 +28,7 @@ import org.junit.jupiter.api.condition.EnabledIf;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import tools.jackson.databind.JsonNode;
 
 /** How the chart's values, from a file or from {@code --set}, reach the pods. */
 @EnabledIf("io.ottla.deploy.Rendering#toolsAreThere")
@@ -204,12 +204,12 @@ class ChartValuesTest {
     assertThat(monitor)
         .isEqualTo(
             podMonitor(Rendering.overlay("{resources: [PATH/base], components: [PATH/components/pod-monitor]}")));
-    assertThat(monitor.at("/podMetricsEndpoints/0/port").asText()).isEqualTo("management");
-    assertThat(monitor.findValuesAsText("targetLabel")).contains("job", "cluster");
+    assertThat(monitor.at("/podMetricsEndpoints/0/port").asString()).isEqualTo("management");
+    assertThat(monitor.findValuesAsString("targetLabel")).contains("job", "cluster");
   }
 
   private static JsonNode podMonitor(String yaml) throws IOException {
-    return StrictManifests.documents(yaml).stream().filter(one -> one.path("kind").asText().equals("PodMonitor"))
+    return StrictManifests.documents(yaml).stream().filter(one -> one.path("kind").asString().equals("PodMonitor"))
         .findFirst().orElseThrow().path("spec");
   }
 }

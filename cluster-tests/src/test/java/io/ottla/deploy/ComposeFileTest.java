@@ -2,9 +2,8 @@ package io.ottla.deploy;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.ObjectMapper;
 import io.ottla.common.config.Setting;
+import io.ottla.formats.json.JsonDefaults;
 import io.ottla.formats.security.NodeSecret;
 import java.io.IOException;
 import java.io.Reader;
@@ -16,6 +15,7 @@ import java.util.Locale;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.yaml.snakeyaml.Yaml;
+import tools.jackson.databind.JsonNode;
 
 /** What docker-compose.yml must keep: found by people who learnt it from an outage, easily lost in an edit. */
 class ComposeFileTest {
@@ -28,7 +28,7 @@ class ComposeFileTest {
 
   private static JsonNode read(String name) throws IOException {
     try (Reader file = Files.newBufferedReader(ROOT.resolve(name))) {
-      return new ObjectMapper().valueToTree(new Yaml().<Object>load(file));
+      return JsonDefaults.mapper().build().valueToTree(new Yaml().<Object>load(file));
     }
   }
 
@@ -45,7 +45,7 @@ class ComposeFileTest {
   }
 
   private static String variable(JsonNode service, String name) {
-    return service.path("environment").path(name).asText();
+    return service.path("environment").path(name).asString();
   }
 
   @Test
@@ -60,23 +60,23 @@ class ComposeFileTest {
   void tieredStorageGivesEveryBrokerTheSameKnownSettings() throws IOException {
     JsonNode added = read("docker/compose.tiered-storage.yml").path("services");
 
-    assertThat(added.fieldNames()).toIterable().containsExactlyElementsOf(services().stream()
-        .filter(service -> !isController(service)).map(service -> service.path("hostname").asText()).toList());
+    assertThat(added.propertyNames()).containsExactlyElementsOf(services().stream()
+        .filter(service -> !isController(service)).map(service -> service.path("hostname").asString()).toList());
     assertThat(added).containsOnly(added.path("broker-1"));
-    assertThat(added.at("/broker-1/environment").fieldNames()).toIterable().contains("OTTLA_REMOTE_STORAGE_URL")
+    assertThat(added.at("/broker-1/environment").propertyNames()).contains("OTTLA_REMOTE_STORAGE_URL")
         .isSubsetOf(Setting.all().stream().map(Setting::environmentName).toList());
   }
 
   @Test
   void theImageIsBuiltOnceAndUsedByAll() throws IOException {
     assertThat(services().stream().filter(service -> service.has("build"))).hasSize(1);
-    assertThat(services().stream().map(service -> service.path("image").asText()).distinct()).hasSize(1)
+    assertThat(services().stream().map(service -> service.path("image").asString()).distinct()).hasSize(1)
         .doesNotContain("");
   }
 
   @Test
   void noNodeAsksARegistryForTheLocallyBuiltImage() throws IOException {
-    assertThat(services()).extracting(service -> service.path("pull_policy").asText()).containsOnly("never");
+    assertThat(services()).extracting(service -> service.path("pull_policy").asString()).containsOnly("never");
   }
 
   @Test
@@ -86,7 +86,7 @@ class ComposeFileTest {
         assertThat(service.has("ports")).isFalse();
         assertThat(service.path("networks")).hasToString("[\"internal\"]");
       } else {
-        assertThat(service.path("ports")).isNotEmpty().allMatch(port -> port.asText().startsWith("127.0.0.1:"));
+        assertThat(service.path("ports")).isNotEmpty().allMatch(port -> port.asString().startsWith("127.0.0.1:"));
       }
     }
     assertThat(compose().path("networks").path("internal").path("internal").asBoolean()).isTrue();
@@ -100,17 +100,17 @@ class ComposeFileTest {
       assertThat(variable(broker, "OTTLA_LISTENERS"))
           .isEqualTo("CLIENT://0.0.0.0:8082,INTERNAL://0.0.0.0:9090,KAFKA://0.0.0.0:9092,KAFKA_HOST://0.0.0.0:19092");
       assertThat(variable(broker, "OTTLA_ADVERTISED_LISTENERS"))
-          .isEqualTo("KAFKA://" + broker.path("hostname").asText() + ":9092,KAFKA_HOST://" + published);
-      assertThat(broker.path("ports")).extracting(JsonNode::asText).contains(published + ":19092");
+          .isEqualTo("KAFKA://" + broker.path("hostname").asString() + ":9092,KAFKA_HOST://" + published);
+      assertThat(broker.path("ports")).extracting(JsonNode::asString).contains(published + ":19092");
     }
   }
 
   @Test
   void everyNodeHasItsOwnVolumeAndTimeToStop() throws IOException {
-    assertThat(services().stream().map(service -> service.path("volumes").path(0).asText())).doesNotHaveDuplicates()
+    assertThat(services().stream().map(service -> service.path("volumes").path(0).asString())).doesNotHaveDuplicates()
         .allMatch(volume -> volume.endsWith(":/var/lib/ottla"));
     assertThat(services())
-        .allMatch(service -> Integer.parseInt(service.path("stop_grace_period").asText().replace("s", "")) >= 60);
+        .allMatch(service -> Integer.parseInt(service.path("stop_grace_period").asString().replace("s", "")) >= 60);
   }
 
   @Test
@@ -137,7 +137,7 @@ class ComposeFileTest {
     Path broker = Files.createDirectory(directory.resolve("broker")).resolve("secret");
     Path controller = Files.createDirectory(directory.resolve("controller")).resolve("secret");
     ProcessBuilder create = new ProcessBuilder(compose().at("/services/secrets/entrypoint").valueStream()
-        .map(word -> word.asText().replace("$$", "$")).toList()).directory(directory.toFile());
+        .map(word -> word.asString().replace("$$", "$")).toList()).directory(directory.toFile());
 
     assertThat(create.start().waitFor()).isZero();
     String first = Files.readString(broker);
@@ -150,7 +150,7 @@ class ComposeFileTest {
   @Test
   void containersRunWithoutPrivileges() throws IOException {
     for (JsonNode service : services()) {
-      assertThat(service.path("user").asText()).isEqualTo("10001:10001");
+      assertThat(service.path("user").asString()).isEqualTo("10001:10001");
       assertThat(service.path("read_only").asBoolean()).isTrue();
       assertThat(service.path("cap_drop")).hasToString("[\"ALL\"]");
       assertThat(service.path("healthcheck").path("test"))
@@ -162,12 +162,12 @@ class ComposeFileTest {
   void everyVariableIsAKnownSettingAndTheVotersAreTheControllers() throws IOException {
     StringBuilder voters = new StringBuilder();
     for (JsonNode service : services()) {
-      assertThat(service.path("environment").fieldNames()).toIterable()
+      assertThat(service.path("environment").propertyNames())
           .isSubsetOf(KubernetesManifestTest.knownVariables());
       assertThat(variable(service, "OTTLA_HTTP_ALLOWED_HOSTS")).isEqualTo("localhost");
       if (isController(service)) {
         voters.append(voters.isEmpty() ? "" : ",").append(variable(service, "OTTLA_NODE_ID")).append('@')
-            .append(service.path("hostname").asText()).append(":9090");
+            .append(service.path("hostname").asString()).append(":9090");
       }
     }
     assertThat(services())

@@ -2,7 +2,6 @@ package io.ottla.deploy;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import io.ottla.cli.client.HttpTransport.Result;
 import io.ottla.cli.client.Reply;
 import io.ottla.cluster.history.Event;
@@ -31,6 +30,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 import org.junit.jupiter.api.io.TempDir;
+import tools.jackson.databind.JsonNode;
 
 /**
  * {@code docker/rollout} on the containers of docker-compose.yml while clients write and read: no request fails, and
@@ -187,7 +187,7 @@ class ComposeRolloutIT {
       Answer answer = balanced(number, broker -> http.post(broker.base() + "/topics/" + TOPIC, JSON, body, LIMIT));
       long end = System.nanoTime();
       JsonNode written = answer.result() instanceof Result.Responded(Reply reply) && reply.ok()
-          ? reply.json().path("offsets").path(0) : com.fasterxml.jackson.databind.node.MissingNode.getInstance();
+          ? reply.json().path("offsets").path(0) : tools.jackson.databind.node.MissingNode.getInstance();
       boolean good = written.path("offset").isIntegralNumber();
       history.add(new Event.Produce(name, answer.broker(), TOPIC, name, "\"" + value + "\"", start, end,
           good ? Outcome.OK : Outcome.INFO, good ? written.path("partition").asInt() : Event.NOWHERE,

@@ -1,8 +1,8 @@
 package io.ottla.deploy;
 
-import com.fasterxml.jackson.databind.ObjectMapper;
 import com.sun.net.httpserver.HttpExchange;
 import com.sun.net.httpserver.HttpServer;
+import io.ottla.formats.json.JsonDefaults;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
@@ -10,6 +10,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
+import tools.jackson.databind.ObjectMapper;
 
 /**
  * What `kubectl` asks of a Kubernetes API to restart pods of two stateful sets. Time passes with each request: a
@@ -17,7 +18,7 @@ import java.util.TreeMap;
  * some more requests later.
  */
 final class FakeKubernetes implements AutoCloseable {
-  private static final ObjectMapper JSON = new ObjectMapper();
+  private static final ObjectMapper JSON = JsonDefaults.mapper().build();
   private static final int START = 3;
   private static final int CATCH_UP = 6;
 

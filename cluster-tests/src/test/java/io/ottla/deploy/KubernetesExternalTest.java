@@ -3,7 +3,6 @@ package io.ottla.deploy;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import io.fabric8.kubernetes.api.model.Service;
 import io.fabric8.kubernetes.api.model.networking.v1.NetworkPolicy;
 import io.fabric8.kubernetes.api.model.networking.v1.NetworkPolicyIngressRule;
@@ -22,6 +21,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
+import tools.jackson.databind.JsonNode;
 
 /** Access for Kafka clients outside Kubernetes: the chart's value kafkaExternal, and the component kafka-external. */
 @EnabledIf("io.ottla.deploy.Rendering#toolsAreThere")
@@ -42,7 +42,7 @@ class KubernetesExternalTest {
   private Rendering chart(String values) throws IOException {
     Path file = Files.writeString(directory.resolve("values.yaml"), "{nodeSecrets: true, " + values + "}");
     List<JsonNode> documents = StrictManifests.documents(Rendering.chart(List.of(file.toString())));
-    String known = documents.stream().filter(one -> !one.path("kind").asText().equals("TLSRoute"))
+    String known = documents.stream().filter(one -> !one.path("kind").asString().equals("TLSRoute"))
         .map(JsonNode::toString).collect(Collectors.joining("\n---\n"));
     return new Rendering(values, documents, StrictManifests.read(known));
   }
@@ -57,7 +57,7 @@ class KubernetesExternalTest {
   }
 
   private static List<JsonNode> named(Rendering rendering, String name) {
-    return rendering.documents().stream().filter(one -> one.at("/metadata/name").asText().equals(name)).toList();
+    return rendering.documents().stream().filter(one -> one.at("/metadata/name").asString().equals(name)).toList();
   }
 
   private static NetworkPolicyIngressRule ingress(Rendering rendering) {
@@ -125,7 +125,7 @@ class KubernetesExternalTest {
   @ParameterizedTest
   @CsvSource({"ottla-kafka-external, kafka.example.com", "broker-103-external, b103.site101.example.com"})
   void aRouteLeadsFromEachNameToItsService(String name, String host) throws IOException {
-    assertThat(named(secure(TLS_ROUTE), name)).filteredOn(one -> one.path("kind").asText().equals("TLSRoute"))
+    assertThat(named(secure(TLS_ROUTE), name)).filteredOn(one -> one.path("kind").asString().equals("TLSRoute"))
         .extracting(route -> route.path("spec")).isEqualTo(StrictManifests.documents("""
             parentRefs: [{name: edge, sectionName: kafka}]
             hostnames: [%s]
@@ -169,7 +169,7 @@ class KubernetesExternalTest {
     Rendering three = secure(external);
     Rendering four = chart("brokers: {replicas: 4}, tls: true, login: true, kafkaExternal: {" + external + "}");
     assertThat(scaled(three, 104)).isNotEmpty().isEqualTo(named(four, "broker-104-external"))
-        .allMatch(one -> one.at("/metadata/annotations").path("meta.helm.sh/release-name").asText().equals("ottla"));
+        .allMatch(one -> one.at("/metadata/annotations").path("meta.helm.sh/release-name").asString().equals("ottla"));
     assertThat(four.set("broker").getSpec().getTemplate()).isEqualTo(three.set("broker").getSpec().getTemplate());
   }
 

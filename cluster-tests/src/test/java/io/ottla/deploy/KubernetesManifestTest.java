@@ -2,7 +2,6 @@ package io.ottla.deploy;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import io.fabric8.kubernetes.api.model.Container;
 import io.fabric8.kubernetes.api.model.EnvVar;
 import io.fabric8.kubernetes.api.model.HasMetadata;
@@ -32,6 +31,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.EnabledIf;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
+import tools.jackson.databind.JsonNode;
 
 /** What everything that is applied to Kubernetes must keep to, whichever overlay or chart made it. */
 @EnabledIf("io.ottla.deploy.Rendering#toolsAreThere")
@@ -100,7 +100,7 @@ class KubernetesManifestTest {
     List<String> listed = new ArrayList<>();
     for (JsonNode resource : StrictManifests.documents(Files.readString(base.resolve("kustomization.yaml"))).getFirst()
         .path("resources")) {
-      listed.add(resource.asText());
+      listed.add(resource.asString());
     }
     assertThat(listed).containsExactlyInAnyOrderElementsOf(
         StrictManifests.manifests(base).stream().map(file -> "" + file.getFileName()).toList());
@@ -319,7 +319,7 @@ class KubernetesManifestTest {
         """.formatted(storage, production ? ", storageClassName: ottla" : "").replace("ROLE", role)).getFirst();
     JsonNode spec = nodes.rendering().documents().stream()
         .filter(
-            one -> one.path("kind").asText().equals("StatefulSet") && one.at("/metadata/name").asText().equals(role))
+            one -> one.path("kind").asString().equals("StatefulSet") && one.at("/metadata/name").asString().equals(role))
         .findFirst().orElseThrow().path("spec");
     released.properties().forEach(field -> assertThat(spec.path(field.getKey())).isEqualTo(field.getValue()));
   }
@@ -397,7 +397,7 @@ class KubernetesManifestTest {
   @ParameterizedTest
   @MethodSource("renderings")
   void nothingSecretIsInTheManifestsAndOnlyControllersGetWhatGivesAVote(Rendering rendering) {
-    assertThat(rendering.documents()).noneMatch(document -> document.path("kind").asText().equals("Secret"));
+    assertThat(rendering.documents()).noneMatch(document -> document.path("kind").asString().equals("Secret"));
     for (Nodes nodes : nodes(rendering).toList()) {
       String volumes = nodes.pod().getVolumes().toString();
       assertThat(volumes.contains("ottla-broker-secret")).isEqualTo(isProduction(rendering));
@@ -438,11 +438,11 @@ class KubernetesManifestTest {
         .orElseThrow().getSecret().getSecretName();
     JsonNode wanted = StrictManifests
         .documents(Files.readString(Rendering.K8S.resolve("components/node-tls/cert-manager.yaml"))).stream()
-        .map(one -> one.path("spec")).filter(spec -> spec.path("secretName").asText().equals(secret)).findFirst()
+        .map(one -> one.path("spec")).filter(spec -> spec.path("secretName").asString().equals(secret)).findFirst()
         .orElseThrow();
-    assertThat(wanted.path("dnsNames")).as("any pod of the headless service").extracting(JsonNode::asText)
+    assertThat(wanted.path("dnsNames")).as("any pod of the headless service").extracting(JsonNode::asString)
         .containsExactly("*." + nodes.set().getSpec().getServiceName());
-    assertThat(wanted.path("usages")).extracting(JsonNode::asText).contains("server auth", "client auth");
+    assertThat(wanted.path("usages")).extracting(JsonNode::asString).contains("server auth", "client auth");
   }
 
   @ParameterizedTest

@@ -2,7 +2,6 @@ package io.ottla.deploy;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import com.fasterxml.jackson.databind.ObjectMapper;
 import io.fabric8.kubernetes.api.model.PersistentVolumeClaim;
 import io.fabric8.kubernetes.api.model.Pod;
 import io.fabric8.kubernetes.api.model.PodSpec;
@@ -11,6 +10,7 @@ import io.fabric8.kubernetes.api.model.Volume;
 import io.fabric8.kubernetes.api.model.VolumeMount;
 import io.fabric8.kubernetes.api.model.apps.StatefulSet;
 import io.ottla.cluster.kit.Release;
+import io.ottla.formats.json.JsonDefaults;
 import java.io.IOException;
 import java.math.BigDecimal;
 import java.nio.file.Files;
@@ -26,6 +26,7 @@ import org.junit.jupiter.api.condition.EnabledIf;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import tools.jackson.databind.ObjectMapper;
 
 /** Renders the Kubernetes examples of the manual, and compares its figures with the manifests. */
 @EnabledIf("io.ottla.deploy.Rendering#toolsAreThere")
@@ -113,7 +114,7 @@ class KubernetesManualTest {
   void thePodsOfAQuorumRecoveryMountEveryNodesDataAtThePathThatTheGuideUses(String overlay, @TempDir Path directory)
       throws Exception {
     Rendering rendering = Rendering.kustomize(overlay);
-    ObjectMapper json = new ObjectMapper();
+    ObjectMapper json = JsonDefaults.mapper().build();
     String guide = Files.readString(Script.ROOT.resolve("docs/guides/quorum-recovery.md"));
     int loop = guide.indexOf("nodes=(");
     for (String role : List.of("controller", "broker")) {

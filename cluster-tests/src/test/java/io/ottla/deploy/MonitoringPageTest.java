@@ -2,7 +2,6 @@ package io.ottla.deploy;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import io.micrometer.core.instrument.Meter;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -11,6 +10,7 @@ import java.util.Set;
 import java.util.TreeSet;
 import java.util.regex.Pattern;
 import org.junit.jupiter.api.Test;
+import tools.jackson.databind.JsonNode;
 
 /** The manual has every metric and every alert; -Dottla.golden=update rewrites its tables. */
 class MonitoringPageTest {
@@ -44,8 +44,8 @@ class MonitoringPageTest {
     for (JsonNode alert : AlertRules.all()) {
       JsonNode says = alert.path("annotations");
       table
-          .append("| `" + alert.path("alert").asText() + "` | " + alert.path("labels").path("severity").asText() + " | "
-              + says.path("summary").asText() + " | " + says.path("remedy").asText() + " |\n");
+          .append("| `" + alert.path("alert").asString() + "` | " + alert.path("labels").path("severity").asString() + " | "
+              + says.path("summary").asString() + " | " + says.path("remedy").asString() + " |\n");
     }
     requireTable("docs/guides/monitoring.md", "alerts", table.toString());
   }

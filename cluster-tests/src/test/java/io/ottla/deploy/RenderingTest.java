@@ -4,9 +4,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatCode;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.node.ArrayNode;
-import com.fasterxml.jackson.databind.node.ObjectNode;
 import com.google.gson.JsonObject;
 import com.google.gson.JsonParser;
 import com.marcnuri.helm.Helm;
@@ -23,6 +20,9 @@ import org.junit.jupiter.api.condition.EnabledIf;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.MethodSource;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.node.ArrayNode;
+import tools.jackson.databind.node.ObjectNode;
 
 /** Overlays and chart give the same objects, and the oldest Kubernetes that they are for knows every field of them. */
 @EnabledIf("io.ottla.deploy.Rendering#toolsAreThere")
@@ -69,9 +69,9 @@ class RenderingTest {
             .forEach((name, value) -> container.withArray("env").addObject().put("name", name).put("value", value));
       }
       sort(copy);
-      String kind = copy.path("kind").asText();
+      String kind = copy.path("kind").asString();
       if (!kind.equals("ConfigMap")) {
-        objects.put(kind + " " + metadata.path("name").asText(), copy);
+        objects.put(kind + " " + metadata.path("name").asString(), copy);
       }
     }
     return objects;
@@ -82,7 +82,7 @@ class RenderingTest {
     if (node instanceof ArrayNode list && !list.isEmpty() && list.get(0).has("name")) {
       List<JsonNode> elements = new ArrayList<>();
       list.forEach(elements::add);
-      elements.sort(Comparator.comparing(one -> one.path("name").asText()));
+      elements.sort(Comparator.comparing(one -> one.path("name").asString()));
       list.removeAll().addAll(elements);
     }
   }
@@ -98,7 +98,7 @@ class RenderingTest {
   /** By the classes that Kubernetes' Java client has for that version, made from the API's own description. */
   private static void validate(JsonNode document) throws Throwable {
     try {
-      Class.forName("io.kubernetes.client.openapi.models.V1" + document.path("kind").asText())
+      Class.forName("io.kubernetes.client.openapi.models.V1" + document.path("kind").asString())
           .getMethod("validateJsonObject", JsonObject.class)
           .invoke(null, JsonParser.parseString(document.toString()).getAsJsonObject());
     } catch (InvocationTargetException e) {

@@ -1,14 +1,5 @@
 package io.ottla.deploy;
 
-import com.fasterxml.jackson.core.JsonProcessingException;
-import com.fasterxml.jackson.core.StreamReadFeature;
-import com.fasterxml.jackson.databind.DeserializationFeature;
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.ObjectMapper;
-import com.fasterxml.jackson.databind.introspect.Annotated;
-import com.fasterxml.jackson.databind.introspect.JacksonAnnotationIntrospector;
-import com.fasterxml.jackson.dataformat.yaml.YAMLFactory;
-import com.fasterxml.jackson.dataformat.yaml.YAMLMapper;
 import io.fabric8.kubernetes.api.model.ConfigMap;
 import io.fabric8.kubernetes.api.model.HasMetadata;
 import io.fabric8.kubernetes.api.model.Namespace;
@@ -24,6 +15,15 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.Stream;
+import tools.jackson.core.JacksonException;
+import tools.jackson.core.StreamReadFeature;
+import tools.jackson.databind.DeserializationFeature;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.ObjectMapper;
+import tools.jackson.databind.introspect.Annotated;
+import tools.jackson.databind.introspect.JacksonAnnotationIntrospector;
+import tools.jackson.dataformat.yaml.YAMLFactory;
+import tools.jackson.dataformat.yaml.YAMLMapper;
 
 /**
  * Reads Kubernetes manifests into the API's own model and refuses every field the model does not have at that place.
@@ -56,7 +56,7 @@ final class StrictManifests {
   static List<HasMetadata> read(String yaml) throws IOException {
     List<HasMetadata> objects = new ArrayList<>();
     for (JsonNode document : documents(yaml)) {
-      String kind = document.path("apiVersion").asText() + "/" + document.path("kind").asText();
+      String kind = document.path("apiVersion").asString() + "/" + document.path("kind").asString();
       Class<? extends HasMetadata> type = KINDS.get(kind);
       if (type == null) {
         throw new IOException("unknown kind " + kind);
@@ -79,7 +79,7 @@ final class StrictManifests {
     for (Path file : manifests(folder)) {
       try {
         objects.addAll(read(Files.readString(file)));
-      } catch (JsonProcessingException e) {
+      } catch (JacksonException e) {
         throw new IOException(file + ": " + e.getOriginalMessage(), e);
       }
     }

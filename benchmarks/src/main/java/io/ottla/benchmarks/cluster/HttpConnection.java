@@ -2,9 +2,8 @@ package io.ottla.benchmarks.cluster;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.ObjectMapper;
 import io.ottla.cli.bench.Connection;
+import io.ottla.formats.json.JsonDefaults;
 import java.io.Closeable;
 import java.io.IOException;
 import java.net.URI;
@@ -15,11 +14,13 @@ import org.apache.hc.core5.http.HttpException;
 import org.apache.hc.core5.http.MessageHeaders;
 import org.apache.hc.core5.http.io.entity.EntityUtils;
 import org.apache.hc.core5.http.io.support.ClassicRequestBuilder;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.ObjectMapper;
 
 /** Sends text requests on one {@link Connection} of {@code ottla bench}, and keeps each whole response. */
 public final class HttpConnection implements Closeable {
   private static final Map<String, String> JSON = Map.of("Content-Type", "application/json");
-  private static final ObjectMapper MAPPER = new ObjectMapper();
+  private static final ObjectMapper MAPPER = JsonDefaults.mapper().build();
 
   private final String host;
   private final Connection connection;

@@ -1,6 +1,5 @@
 package io.ottla.benchmarks.features;
 
-import com.fasterxml.jackson.databind.ObjectMapper;
 import io.ottla.benchmarks.cluster.HttpConnection;
 import io.ottla.benchmarks.cluster.OttlaCluster;
 import io.ottla.benchmarks.cluster.Rate;
@@ -11,6 +10,7 @@ import io.ottla.benchmarks.harness.Trial;
 import io.ottla.benchmarks.load.HttpLoad;
 import io.ottla.benchmarks.load.KafkaLoad;
 import io.ottla.benchmarks.report.Table;
+import io.ottla.formats.json.JsonDefaults;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
@@ -72,7 +72,7 @@ public final class TypedTopics {
     Topic topic = cluster.createTopic(Topic.PARTITIONS, settings);
     try (HttpConnection connection = new HttpConnection(cluster.urls().getFirst())) {
       connection.request("POST", "/subjects/" + topic.name() + "-value/versions",
-          new ObjectMapper().writeValueAsString(Map.of("schema", ORDER)));
+          JsonDefaults.mapper().build().writeValueAsString(Map.of("schema", ORDER)));
     }
     return topic;
   }

@@ -1,6 +1,5 @@
 package io.ottla.benchmarks.mirror;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import io.ottla.benchmarks.cluster.BenchmarkFailure;
 import io.ottla.benchmarks.cluster.Cluster;
 import io.ottla.benchmarks.cluster.HttpConnection;
@@ -14,6 +13,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
+import tools.jackson.databind.JsonNode;
 
 /** One combined Ottla node. Each topic has its own source file and mirror, both of which have the topic's name. */
 final class OttlaCopier implements Copier {

@@ -1,8 +1,8 @@
 package io.ottla.benchmarks.queues;
 
 import com.fasterxml.jackson.annotation.JsonIgnoreProperties;
-import com.fasterxml.jackson.databind.ObjectMapper;
 import io.ottla.benchmarks.cluster.HttpConnection;
+import io.ottla.formats.json.JsonDefaults;
 import java.io.IOException;
 import java.net.URI;
 import java.util.ArrayList;
@@ -10,10 +10,11 @@ import java.util.List;
 import java.util.Map;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
+import tools.jackson.databind.ObjectMapper;
 
 /** An Ottla queue. Its workers connect to the brokers in turn, regardless of the coordinator. */
 final class HttpQueue implements WorkQueue {
-  private static final ObjectMapper JSON = new ObjectMapper();
+  private static final ObjectMapper JSON = JsonDefaults.mapper().build();
   private static final int WAIT_MS = 100;
 
   @JsonIgnoreProperties(ignoreUnknown = true)

@@ -1,6 +1,5 @@
 package io.ottla.benchmarks.scale;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import io.ottla.benchmarks.cluster.BenchmarkFailure;
 import io.ottla.benchmarks.cluster.HttpConnection;
 import io.ottla.benchmarks.cluster.OttlaCluster;
@@ -29,6 +28,7 @@ import java.util.Map;
 import java.util.function.Predicate;
 import java.util.function.ToLongFunction;
 import java.util.stream.IntStream;
+import tools.jackson.databind.JsonNode;
 
 /**
  * Measures three real controllers that manage many partitions on simulated brokers. Each step builds on the state that
@@ -157,7 +157,7 @@ public final class ScaleRun {
     try {
       JsonNode quorum = HttpConnection.once("GET", node.managementUrl() + "/actuator/health/readiness", "",
           REQUEST_LIMIT).json().path("components").path("quorum");
-      return quorum.path("status").asText().equals("UP")
+      return quorum.path("status").asString().equals("UP")
           && quorum.path("details").path("appliedIndex").asLong() >= index;
     } catch (IOException e) {
       return false; // The node is still starting.

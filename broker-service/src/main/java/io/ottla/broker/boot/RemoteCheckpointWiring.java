@@ -1,6 +1,5 @@
 package io.ottla.broker.boot;
 
-import com.fasterxml.jackson.databind.ObjectMapper;
 import io.ottla.broker.checkpoint.CheckpointAdmin;
 import io.ottla.broker.checkpoint.CheckpointSecrets;
 import io.ottla.broker.checkpoint.CheckpointStore;
@@ -33,6 +32,7 @@ import java.util.function.Function;
 import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Conditional;
 import org.springframework.context.annotation.Configuration;
+import tools.jackson.databind.ObjectMapper;
 
 /** Spring configuration of the checkpoints in the bucket. */
 @Configuration(proxyBeanMethods = false)

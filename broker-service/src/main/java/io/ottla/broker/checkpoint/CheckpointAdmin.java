@@ -1,7 +1,5 @@
 package io.ottla.broker.checkpoint;
 
-import com.fasterxml.jackson.databind.node.ArrayNode;
-import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.ottla.broker.admin.AdminFacade;
 import io.ottla.broker.admin.AuthorizedAdmin;
 import io.ottla.broker.checkpoint.CheckpointStore.Loaded;
@@ -21,6 +19,8 @@ import java.util.Set;
 import java.util.function.Function;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
+import tools.jackson.databind.node.ArrayNode;
+import tools.jackson.databind.node.ObjectNode;
 
 /**
  * Reads checkpoints for a restore. A checkpoint describes every resource of its cluster, so the caller needs ALTER on

@@ -1,13 +1,5 @@
 package io.ottla.broker.checkpoint;
 
-import com.fasterxml.jackson.core.JsonParser;
-import com.fasterxml.jackson.core.JsonToken;
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.ObjectMapper;
-import com.fasterxml.jackson.databind.node.ArrayNode;
-import com.fasterxml.jackson.databind.node.ObjectNode;
-import com.fasterxml.jackson.databind.node.POJONode;
-import com.fasterxml.jackson.databind.util.RawValue;
 import io.ottla.common.wire.WireJson;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -17,6 +9,14 @@ import java.util.Locale;
 import java.util.Set;
 import java.util.zip.CRC32C;
 import org.jspecify.annotations.Nullable;
+import tools.jackson.core.JsonParser;
+import tools.jackson.core.JsonToken;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.ObjectMapper;
+import tools.jackson.databind.node.ArrayNode;
+import tools.jackson.databind.node.ObjectNode;
+import tools.jackson.databind.node.POJONode;
+import tools.jackson.databind.util.RawValue;
 
 /**
  * The stored form of a checkpoint: a JSON object whose first field is the CRC32C of the bytes after that field.
@@ -72,10 +72,10 @@ final class CheckpointJson {
   static String field(JsonNode packed, String name) {
     try (JsonParser parser = JSON.createParser(text(packed))) {
       parser.nextToken();
-      for (String field = parser.nextFieldName(); field != null; field = parser.nextFieldName()) {
+      for (String field = parser.nextName(); field != null; field = parser.nextName()) {
         parser.nextToken();
         if (field.equals(name)) {
-          return parser.getText();
+          return parser.getString();
         }
         parser.skipChildren();
       }
@@ -107,7 +107,7 @@ final class CheckpointJson {
     ObjectNode checkpoint = object();
     try (JsonParser parser = JSON.createParser(bytes)) {
       parser.nextToken();
-      for (String field = parser.nextFieldName(); field != null; field = parser.nextFieldName()) {
+      for (String field = parser.nextName(); field != null; field = parser.nextName()) {
         if (parser.nextToken() == JsonToken.START_ARRAY && PACKED_LISTS.contains(field)) {
           ArrayNode list = checkpoint.putArray(field);
           while (parser.nextToken() != JsonToken.END_ARRAY) {

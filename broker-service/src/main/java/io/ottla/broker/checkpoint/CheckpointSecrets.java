@@ -1,6 +1,5 @@
 package io.ottla.broker.checkpoint;
 
-import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.ottla.common.security.SecurityImage;
 import io.ottla.common.wire.WireJson;
 import io.ottla.common.wire.admin.AlterSecurityRequest;
@@ -9,6 +8,7 @@ import io.ottla.formats.security.NodeSecret;
 import io.ottla.formats.security.SecretBox;
 import java.security.SecureRandom;
 import java.util.List;
+import tools.jackson.databind.node.ObjectNode;
 
 /**
  * The security metadata of a checkpoint. ACLs and quotas are plain text, so that a restore without the secret still
@@ -54,7 +54,7 @@ public final class CheckpointSecrets {
    */
   void encryptFor(ObjectNode checkpoint, List<NodeSecret> brokerSecrets) {
     String context = context(checkpoint);
-    SecretBox.decrypt(secrets, context, checkpoint.path(ENCRYPTED).path(0).asText())
+    SecretBox.decrypt(secrets, context, checkpoint.path(ENCRYPTED).path(0).asString())
         .ifPresent(plaintext -> brokerSecrets.forEach(secret -> checkpoint.withArrayProperty(ENCRYPTED)
             .add(SecretBox.encrypt(secret, context, plaintext, random))));
   }
@@ -64,7 +64,7 @@ public final class CheckpointSecrets {
   }
 
   private static String context(ObjectNode checkpoint) {
-    return checkpoint.path("cluster_id").asText();
+    return checkpoint.path("cluster_id").asString();
   }
 
   private static byte[] credentials(SecurityImage security) {

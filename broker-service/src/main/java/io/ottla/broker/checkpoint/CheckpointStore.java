@@ -1,6 +1,5 @@
 package io.ottla.broker.checkpoint;
 
-import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.ottla.broker.remote.bucket.AdoptionMarker;
 import io.ottla.broker.remote.bucket.Bucket;
 import io.ottla.broker.remote.bucket.BucketException;
@@ -15,6 +14,7 @@ import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
+import tools.jackson.databind.node.ObjectNode;
 
 /** The checkpoints in the bucket, which are ordered by their metadata index and then by their time. Thread-safe. */
 public final class CheckpointStore {
@@ -110,7 +110,7 @@ public final class CheckpointStore {
         LOG.info("event=cluster_checkpoint_gone key={}", name.key());
         continue;
       }
-      if (json != null && json.path("cluster_id").asText().equals(clusterId)) {
+      if (json != null && json.path("cluster_id").asString().equals(clusterId)) {
         return new Loaded(name, json);
       }
       if (json != null) {

@@ -1,7 +1,5 @@
 package io.ottla.broker.checkpoint;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.ottla.broker.checkpoint.CheckpointStore.Loaded;
 import io.ottla.broker.checkpoint.CheckpointStore.Name;
 import io.ottla.broker.remote.bucket.BucketException;
@@ -25,6 +23,8 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.node.ObjectNode;
 
 /**
  * Writes a checkpoint if the cluster's state differs from the newest one in the bucket. Not thread-safe.
@@ -202,7 +202,7 @@ public final class CheckpointWriter {
       }
     }
     known = loaded == null ? null
-        : new Known(loaded.name(), loaded.json().path(DIGEST).asText(), Coverage.of(loaded.json()),
+        : new Known(loaded.name(), loaded.json().path(DIGEST).asString(), Coverage.of(loaded.json()),
             TransactionCheck.of(loaded.json()), loaded.name().timeMs());
     return known;
   }
@@ -215,7 +215,7 @@ public final class CheckpointWriter {
     Set<String> own = Stream.concat(directoryIds(image), image.topicIdsByName().values().stream()).map(UUID::toString)
         .collect(Collectors.toSet());
     return checkpoint.name().index() <= image.index()
-        && checkpoint.json().path(LINEAGE).valueStream().map(JsonNode::asText).anyMatch(own::contains);
+        && checkpoint.json().path(LINEAGE).valueStream().map(JsonNode::asString).anyMatch(own::contains);
   }
 
   private static Stream<UUID> directoryIds(MetadataImage image) {

@@ -1,8 +1,5 @@
 package io.ottla.broker.checkpoint;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.node.ArrayNode;
-import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.ottla.broker.coordinator.CoordinatorRouter;
 import io.ottla.broker.coordinator.RetryPolicy;
 import io.ottla.broker.group.GroupCall;
@@ -25,6 +22,9 @@ import io.ottla.common.metadata.queue.QueueDefinition;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.IntStream;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.node.ArrayNode;
+import tools.jackson.databind.node.ObjectNode;
 
 /** Reads the state from the coordinators and leaders on all brokers. */
 public final class ClusterStateSource implements StateSource {

@@ -1,8 +1,5 @@
 package io.ottla.broker.checkpoint;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.node.ArrayNode;
-import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.ottla.common.id.TopicIdPartition;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -12,6 +9,9 @@ import java.util.TreeMap;
 import java.util.UUID;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.node.ArrayNode;
+import tools.jackson.databind.node.ObjectNode;
 
 /**
  * The consistent cuts that await their uploads. A cut consists of a checkpoint's group offsets and queue positions, and
@@ -113,7 +113,7 @@ record Coverage(String digest, long coveredMs, List<Cut> pending) {
 
   static Coverage of(JsonNode checkpoint) {
     JsonNode json = checkpoint.path(FIELD);
-    return new Coverage(json.path("digest").asText(), json.path("covered_ms").asLong(),
+    return new Coverage(json.path("digest").asString(), json.path("covered_ms").asLong(),
         json.path("pending").valueStream().map(Coverage::cut).toList());
   }
 
@@ -124,7 +124,7 @@ record Coverage(String digest, long coveredMs, List<Cut> pending) {
       partitions.forEachEntry((number, end) -> ends.put(new TopicIdPartition(id, Integer.parseInt(number)),
           end.asLong()));
     });
-    return new Cut(json.path("digest").asText(), json.path("key").asText(), json.path("time_ms").asLong(),
+    return new Cut(json.path("digest").asString(), json.path("key").asString(), json.path("time_ms").asLong(),
         json.has("ends") ? ends : null);
   }
 }

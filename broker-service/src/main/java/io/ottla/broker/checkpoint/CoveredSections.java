@@ -1,6 +1,5 @@
 package io.ottla.broker.checkpoint;
 
-import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.ottla.broker.checkpoint.CheckpointStore.Loaded;
 import io.ottla.broker.checkpoint.CheckpointStore.Name;
 import io.ottla.broker.checkpoint.Coverage.Cut;
@@ -10,6 +9,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
+import tools.jackson.databind.node.ObjectNode;
 
 /** Adds the {@link Coverage} and the covered positions, which it loads from earlier checkpoints, to a new one. */
 final class CoveredSections {

@@ -1,8 +1,5 @@
 package io.ottla.broker.checkpoint;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.node.ArrayNode;
-import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.ottla.broker.coordinator.StatePartition;
 import io.ottla.broker.group.core.OffsetCommit;
 import io.ottla.common.error.OttlaException;
@@ -33,6 +30,9 @@ import java.util.stream.Collectors;
 import java.util.stream.Gatherers;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.node.ArrayNode;
+import tools.jackson.databind.node.ObjectNode;
 
 /**
  * The group offsets and queue positions of one checkpoint. If a coordinator is unavailable, its groups and queues keep
@@ -177,15 +177,15 @@ final class Progress {
   void completeFrom(ObjectNode previous) {
     Set<String> sameTopics = new HashSet<>();
     unpacked(previous, CheckpointJson.TOPICS)
-        .filter(topic -> image.topic(UUID.fromString(topic.path("id").asText())).isPresent())
-        .forEach(topic -> sameTopics.add(topic.path("name").asText()));
+        .filter(topic -> image.topic(UUID.fromString(topic.path("id").asString())).isPresent())
+        .forEach(topic -> sameTopics.add(topic.path("name").asString()));
     int partitions = partitions(InternalTopic.OFFSETS);
     unpacked(previous, CheckpointJson.GROUPS).forEach(group -> {
-      String name = group.path("group").asText();
+      String name = group.path("group").asString();
       if (partitions > 0 && unavailableGroupPartitions.contains(StatePartition.partitionOf(name, partitions))
           && !groups.containsKey(name)) {
         OFFSET_LISTS.stream().filter(group::has).forEach(
-            list -> ((ArrayNode) group.get(list)).removeIf(one -> !sameTopics.contains(one.path("topic").asText())));
+            list -> ((ArrayNode) group.get(list)).removeIf(one -> !sameTopics.contains(one.path("topic").asString())));
         addGroup(name, group);
       }
     });
@@ -195,7 +195,7 @@ final class Progress {
     unread.values().forEach(queue -> staleQueues.add(queue.name()));
     Stream.of(CheckpointJson.QUEUES, CheckpointJson.SUBSCRIPTIONS).flatMap(list -> unpacked(previous, list))
         .forEach(old -> {
-          QueueDefinition queue = unread.remove(old.path(QUEUE_ID).asText());
+          QueueDefinition queue = unread.remove(old.path(QUEUE_ID).asString());
           if (queue != null) {
             addQueue(queue, ((ObjectNode) old).retain("positions", "checkpoint"));
           }

@@ -1,12 +1,12 @@
 package io.ottla.broker.checkpoint;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.ottla.common.metadata.MetadataImage;
 import io.ottla.common.metadata.queue.QueueDefinition;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.node.ObjectNode;
 
 /**
  * Adds the covered positions to a checkpoint, for the groups and queues in which they differ from the newest positions.
@@ -27,7 +27,7 @@ final class Rewind {
 
   private record Partition(String topicId, int number) {
     static Partition of(JsonNode offset, StoredPositions positions) {
-      return new Partition(positions.topicId(offset.path("topic").asText()), offset.path("partition").asInt());
+      return new Partition(positions.topicId(offset.path("topic").asString()), offset.path("partition").asInt());
     }
   }
 
@@ -50,7 +50,7 @@ final class Rewind {
   }
 
   private void rewindGroup(JsonNode group) {
-    Map<Partition, JsonNode> earlier = coveredOffsets(group.path("group").asText());
+    Map<Partition, JsonNode> earlier = coveredOffsets(group.path("group").asString());
     boolean changed = false;
     for (String list : OFFSET_LISTS) {
       for (JsonNode current : group.path(list)) {
@@ -125,7 +125,7 @@ final class Rewind {
   }
 
   private static String letterTopicId(JsonNode queue, StoredPositions positions) {
-    return positions.topicId(queue.path(LETTER_TOPIC).asText(""));
+    return positions.topicId(queue.path(LETTER_TOPIC).asString(""));
   }
 
   /** The offsets of a former dead-letter topic would select unrelated records of the current one. */

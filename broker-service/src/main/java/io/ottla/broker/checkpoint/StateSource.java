@@ -1,7 +1,5 @@
 package io.ottla.broker.checkpoint;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.ottla.broker.group.core.OffsetCommit;
 import io.ottla.broker.records.fetch.PartitionOffsets;
 import io.ottla.common.metadata.MetadataImage;
@@ -9,6 +7,8 @@ import io.ottla.common.metadata.TopicImage;
 import io.ottla.common.metadata.queue.QueueDefinition;
 import java.util.List;
 import java.util.Map;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.node.ObjectNode;
 
 /**
  * The state of the other features, without authorization. A method that queries a coordinator blocks for a few seconds

@@ -1,9 +1,9 @@
 package io.ottla.broker.checkpoint;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.node.MissingNode;
 import java.util.HashMap;
 import java.util.Map;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.node.MissingNode;
 
 /** An index of one checkpoint's groups and queues, which stay packed until they are looked up. */
 final class StoredPositions {

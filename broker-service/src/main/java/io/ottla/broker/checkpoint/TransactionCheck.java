@@ -1,7 +1,5 @@
 package io.ottla.broker.checkpoint;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.ottla.common.metadata.InternalTopic;
 import io.ottla.common.metadata.MetadataImage;
 import io.ottla.common.metadata.TopicImage;
@@ -10,6 +8,8 @@ import io.ottla.common.wire.WireJson;
 import io.ottla.formats.security.Hmac;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.node.ObjectNode;
 
 /**
  * The topics in which a checkpoint's remote logs may lack a part of a transaction. An upload ends at or below the last
@@ -61,7 +61,7 @@ record TransactionCheck(boolean used, String uploads, List<String> incompleteTop
   static @Nullable TransactionCheck of(JsonNode checkpoint) {
     JsonNode json = checkpoint.get(FIELD);
     return json == null ? null
-        : new TransactionCheck(json.path("used").asBoolean(), json.path("uploads").asText(),
-            json.path(INCOMPLETE_TOPICS).valueStream().map(JsonNode::asText).toList());
+        : new TransactionCheck(json.path("used").asBoolean(), json.path("uploads").asString(),
+            json.path(INCOMPLETE_TOPICS).valueStream().map(JsonNode::asString).toList());
   }
 }

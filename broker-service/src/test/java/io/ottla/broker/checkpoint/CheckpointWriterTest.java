@@ -5,7 +5,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatCode;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import io.ottla.broker.catalog.MetadataLog;
 import io.ottla.broker.golden.GoldenFile;
 import io.ottla.broker.remote.bucket.BucketException;
@@ -30,6 +29,7 @@ import java.util.UUID;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
+import tools.jackson.databind.JsonNode;
 
 class CheckpointWriterTest {
   private static final String VERIFIER = "pbkdf2-sha256$1$c2FsdA==$aGFzaA==";
@@ -38,7 +38,7 @@ class CheckpointWriterTest {
   private final CheckpointWriter writer = cluster.writer(1);
 
   private long offset(String group) {
-    return cluster.newest().path("groups").valueStream().filter(one -> one.path("group").asText().equals(group))
+    return cluster.newest().path("groups").valueStream().filter(one -> one.path("group").asString().equals(group))
         .findFirst().orElseThrow().at("/offsets/0/offset").asLong(-1);
   }
 
@@ -111,7 +111,7 @@ class CheckpointWriterTest {
     JsonNode queues = cluster.newest().path("queues");
     assertThat(queues.at("/0/positions/0").asLong()).isEqualTo(5);
     assertThat(queues.at("/0/checkpoint/unsettled/0/offset").asLong()).isEqualTo(5);
-    assertThat(queues.get(1).fieldNames()).toIterable().containsExactly("name", "queue_id");
+    assertThat(queues.get(1).propertyNames()).containsExactly("name", "queue_id");
     assertThat(cluster.newest().path("stale").toString()).contains("offsets topic", "jobs, new");
 
     cluster.unavailable.clear();
@@ -179,7 +179,7 @@ class CheckpointWriterTest {
   void aCheckpointHasTheSettingThatKeepsTheMeaningOfSchemaIds() throws InterruptedException {
     String maxId = "/read_only_configs/schema.registry.first.message.max.id";
     writeOffsets(1);
-    assertThat(cluster.newest().at(maxId).asText()).isEqualTo("0");
+    assertThat(cluster.newest().at(maxId).asString()).isEqualTo("0");
   }
 
   @Test
@@ -238,9 +238,9 @@ class CheckpointWriterTest {
     JsonNode checkpoint = cluster.newest();
     assertThat(checkpoint.toString()).doesNotContain("pbkdf2").contains("User:alice");
     JsonNode copies = checkpoint.path("encrypted_credentials");
-    byte[] plaintext = SecretBox.decrypt(TestCluster.STORAGE_SECRET, "cluster", copies.get(0).asText()).orElseThrow();
+    byte[] plaintext = SecretBox.decrypt(TestCluster.STORAGE_SECRET, "cluster", copies.get(0).asString()).orElseThrow();
     assertThat(plaintext).asString(UTF_8).contains(VERIFIER);
-    assertThat(SecretBox.decrypt(TestCluster.BROKER_SECRET, "cluster", copies.get(1).asText())).contains(plaintext);
+    assertThat(SecretBox.decrypt(TestCluster.BROKER_SECRET, "cluster", copies.get(1).asString())).contains(plaintext);
   }
 
   @Test
@@ -260,7 +260,7 @@ class CheckpointWriterTest {
     cluster.unsettled = 100;
     assertThat(cluster.writer(1, List.of(), 1_000).write(false).problems()).singleElement().asString().contains("jobs");
     assertThat(offset("a")).isEqualTo(5);
-    assertThat(cluster.newest().at("/queues/0").fieldNames()).toIterable().contains("positions")
+    assertThat(cluster.newest().at("/queues/0").propertyNames()).contains("positions")
         .doesNotContain("checkpoint");
 
     assertThat(cluster.writer(1, List.of(), 10).write(false).problems().getFirst()).contains("are omitted");

@@ -59,7 +59,7 @@ class CheckpointerTest {
     cluster.log.create("payments", 1, 2);
     cluster.unavailable.add("a");
     second.await(cluster.log.end());
-    assertThat(cluster.newest().path("topics").findValuesAsText("name")).contains("payments");
+    assertThat(cluster.newest().path("topics").findValuesAsString("name")).contains("payments");
     cluster.bucket.clearRequests();
     second.await(cluster.log.end());
     assertThat(cluster.bucket.requests()).isEmpty();

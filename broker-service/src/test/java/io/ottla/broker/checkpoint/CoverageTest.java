@@ -2,8 +2,6 @@ package io.ottla.broker.checkpoint;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.ottla.broker.catalog.MetadataLog;
 import io.ottla.broker.golden.GoldenFile;
 import io.ottla.broker.remote.bucket.MemoryBucket.Operation;
@@ -16,6 +14,8 @@ import java.util.Objects;
 import java.util.stream.LongStream;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.node.ObjectNode;
 
 /**
  * The cluster starts with a group that has turned 10 of 1,000 uploaded credits into fees, and with a checkpoint of
@@ -65,7 +65,7 @@ class CoverageTest {
     }
     pipeline.log("fees").upload(35);
     assertThat(restoredOffset("credits")).isEqualTo(30);
-    assertThat(Pipeline.restoredCommit(cluster.newest(), "credits").path("metadata").asText()).isEqualTo("at 30");
+    assertThat(Pipeline.restoredCommit(cluster.newest(), "credits").path("metadata").asString()).isEqualTo("at 30");
     assertThat(cluster.newest().at("/groups/0/offsets/0/offset").asLong()).isEqualTo(130);
     pipeline.log("fees").upload();
     assertThat(restoredOffset("credits")).isEqualTo(130);
@@ -162,7 +162,7 @@ class CoverageTest {
     }
     assertThat(status.positions())
         .isEqualTo(new PositionsStatus(0, MINUTE_MS, new TopicIdPartition(pipeline.log("fees").id, 0)));
-    assertThat(cluster.newest().at("/coverage/held_by").asText()).isEqualTo("fees-0");
+    assertThat(cluster.newest().at("/coverage/held_by").asString()).isEqualTo("fees-0");
   }
 
   @Test

@@ -1,8 +1,5 @@
 package io.ottla.broker.checkpoint;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.node.ArrayNode;
-import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.ottla.broker.catalog.MetadataLogView;
 import io.ottla.broker.group.core.OffsetCommit;
 import io.ottla.broker.group.core.Position;
@@ -29,6 +26,9 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.UUID;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.node.ArrayNode;
+import tools.jackson.databind.node.ObjectNode;
 
 /**
  * A model of logs, groups and a queue around real checkpoint writers. Each topic has one partition, and each group has
@@ -170,7 +170,7 @@ final class Pipeline implements StateSource {
   /** Returns the commit that a restore gives a group, or a missing node. */
   static JsonNode restoredCommit(JsonNode checkpoint, String group) {
     return List.of(CheckpointJson.COVERED_GROUPS, CheckpointJson.GROUPS).stream()
-        .flatMap(list -> checkpoint.path(list).valueStream()).filter(one -> one.path("group").asText().equals(group))
+        .flatMap(list -> checkpoint.path(list).valueStream()).filter(one -> one.path("group").asString().equals(group))
         .findFirst().orElseGet(CheckpointJson::object).at("/offsets/0");
   }
 

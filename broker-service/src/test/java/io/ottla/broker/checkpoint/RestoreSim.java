@@ -2,8 +2,6 @@ package io.ottla.broker.checkpoint;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.ottla.broker.checkpoint.Pipeline.Log;
 import io.ottla.broker.remote.bucket.BucketException;
 import io.ottla.broker.remote.bucket.MemoryBucket;
@@ -13,6 +11,8 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Random;
 import java.util.Set;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.node.ObjectNode;
 
 /**
  * Restores at random moments of a two-stage consume-transform-produce workload and of a queue with dead letters. Two
@@ -162,7 +162,7 @@ final class RestoreSim {
   /** A restore creates only the checkpoint's topics, but with their newest uploads. */
   private List<Long> restored(JsonNode checkpoint, String topic) {
     Log log = pipeline.logs.get(topic);
-    return log != null && checkpoint.path("topics").findValuesAsText("name").contains(topic)
+    return log != null && checkpoint.path("topics").findValuesAsString("name").contains(topic)
         ? log.records.subList(0, log.uploaded)
         : List.of();
   }

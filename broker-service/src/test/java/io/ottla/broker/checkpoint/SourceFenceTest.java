@@ -108,7 +108,7 @@ class SourceFenceTest {
     new SourceFence(cluster.bucket).fence("new", MetadataLog.CLUSTER);
 
     assertThatThrownBy(() -> writer.write(false)).hasMessageContaining("Cluster new has adopted");
-    assertThat(cluster.newest().path("cluster_id").asText()).isEqualTo(MetadataLog.CLUSTER);
+    assertThat(cluster.newest().path("cluster_id").asString()).isEqualTo(MetadataLog.CLUSTER);
   }
 
   /** Other versions read these objects, so their keys and contents must not change. */

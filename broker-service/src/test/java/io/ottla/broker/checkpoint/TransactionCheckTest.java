@@ -2,7 +2,6 @@ package io.ottla.broker.checkpoint;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import io.ottla.broker.remote.bucket.MemoryBucket.Operation;
 import io.ottla.common.metadata.ConfigResource;
 import io.ottla.common.metadata.InternalTopic;
@@ -13,6 +12,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
+import tools.jackson.databind.JsonNode;
 
 /** Transactions write to a tiered and a compacted topic. No group commits, so the positions never change. */
 class TransactionCheckTest {
@@ -43,7 +43,7 @@ class TransactionCheckTest {
   }
 
   private List<String> incomplete() throws InterruptedException {
-    return check().required("incomplete_topics").valueStream().map(JsonNode::asText).toList();
+    return check().required("incomplete_topics").valueStream().map(JsonNode::asString).toList();
   }
 
   @Test

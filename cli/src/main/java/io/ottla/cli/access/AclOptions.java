@@ -1,6 +1,5 @@
 package io.ottla.cli.access;
 
-import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.ottla.cli.terminal.Json;
 import java.util.ArrayList;
 import java.util.List;
@@ -8,6 +7,7 @@ import java.util.Locale;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Option;
+import tools.jackson.databind.node.ObjectNode;
 
 /** Selects ACLs with the options of {@code kafka-acls}. Every combination of the specified values is selected. */
 final class AclOptions {

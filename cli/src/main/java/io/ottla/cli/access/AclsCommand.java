@@ -1,8 +1,5 @@
 package io.ottla.cli.access;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.node.ArrayNode;
-import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.ottla.cli.client.ClusterClient;
 import io.ottla.cli.command.CommandGroup;
 import io.ottla.cli.command.ServerOptions;
@@ -14,6 +11,9 @@ import java.util.stream.Collectors;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.node.ArrayNode;
+import tools.jackson.databind.node.ObjectNode;
 
 @Command(name = "acls", description = "Manage ACLs. The options are the same as in kafka-acls.",
     footer = {"", "Examples:",
@@ -70,7 +70,7 @@ public final class AclsCommand extends CommandGroup {
 
   private static String path(ObjectNode filter) {
     return filter.properties().stream().filter(field -> !field.getValue().isNull())
-        .map(field -> field.getKey() + "=" + ClusterClient.segment(field.getValue().asText()))
+        .map(field -> field.getKey() + "=" + ClusterClient.segment(field.getValue().asString()))
         .collect(Collectors.joining("&", "/acls?", ""));
   }
 
@@ -88,9 +88,9 @@ public final class AclsCommand extends CommandGroup {
       return;
     }
     Table table = new Table("PRINCIPAL", "PERMISSION", "OPERATION", "RESOURCE", "NAME", "PATTERN", "HOST");
-    acls.forEach(acl -> table.row(acl.path("principal").asText(), acl.path("permission").asText(),
-        acl.path("operation").asText(), acl.path("resource_type").asText(), acl.path("resource_name").asText(),
-        acl.path("pattern_type").asText(), acl.path("host").asText()));
+    acls.forEach(acl -> table.row(acl.path("principal").asString(), acl.path("permission").asString(),
+        acl.path("operation").asString(), acl.path("resource_type").asString(), acl.path("resource_name").asString(),
+        acl.path("pattern_type").asString(), acl.path("host").asString()));
     table.printTo(console());
   }
 }

@@ -1,8 +1,5 @@
 package io.ottla.cli.access;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.node.ArrayNode;
-import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.ottla.cli.client.ClusterClient;
 import io.ottla.cli.command.CommandGroup;
 import io.ottla.cli.command.ServerOptions;
@@ -14,6 +11,9 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.node.ArrayNode;
+import tools.jackson.databind.node.ObjectNode;
 
 @Command(name = "keys", description = "Manage API keys, which programs use instead of a user's password.",
     footer = {"", "Examples:", "  ottla keys create alice --description import --days 90", "  ottla keys list", "",
@@ -31,8 +31,8 @@ public final class KeysCommand extends CommandGroup {
       return;
     }
     Table table = new Table("KEY", "USER", "CREATED", "EXPIRES", "DESCRIPTION");
-    keys.forEach(key -> table.row(key.path("key_id").asText(), key.path("user_name").asText(),
-        key.path("created_at").asText(), key.path("expires_at").asText("never"), key.path("description").asText()));
+    keys.forEach(key -> table.row(key.path("key_id").asString(), key.path("user_name").asString(),
+        key.path("created_at").asString(), key.path("expires_at").asString("never"), key.path("description").asString()));
     table.printTo(console());
   }
 
@@ -51,18 +51,18 @@ public final class KeysCommand extends CommandGroup {
     }
     JsonNode key = server.client(context()).change("POST", "/api-keys", body).json();
     if (json) {
-      console().print(Json.compact(described(key).put("secret", key.path("secret").asText())));
+      console().print(Json.compact(described(key).put("secret", key.path("secret").asString())));
     } else {
-      new Table("KEY", "SECRET").row(key.path("key_id").asText(), key.path("secret").asText())
+      new Table("KEY", "SECRET").row(key.path("key_id").asString(), key.path("secret").asString())
           .printTo(console());
       console().printErr("Keep the secret: it is not shown again.");
     }
   }
 
   private static ObjectNode described(JsonNode key) {
-    return Json.object().put("key", key.path("key_id").asText()).put("user", key.path("user_name").asText())
-        .put("description", key.path("description").asText()).put("created", key.path("created_at").asText())
-        .put("expires", key.path("expires_at").asText(null));
+    return Json.object().put("key", key.path("key_id").asString()).put("user", key.path("user_name").asString())
+        .put("description", key.path("description").asString()).put("created", key.path("created_at").asString())
+        .put("expires", key.path("expires_at").asString(null));
   }
 
   @Command(name = "delete", description = "Delete an API key, which revokes it.",

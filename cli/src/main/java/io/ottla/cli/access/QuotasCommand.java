@@ -1,8 +1,5 @@
 package io.ottla.cli.access;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.node.ArrayNode;
-import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.ottla.cli.command.CommandGroup;
 import io.ottla.cli.command.ServerOptions;
 import io.ottla.cli.terminal.Json;
@@ -13,6 +10,9 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.node.ArrayNode;
+import tools.jackson.databind.node.ObjectNode;
 
 @Command(name = "quotas", description = "Manage per-user rate limits, which apply per second on each broker.",
     footer = {"", "Examples:", "  ottla quotas set alice producer_byte_rate=1048576",
@@ -29,19 +29,19 @@ public final class QuotasCommand extends CommandGroup {
     JsonNode quotas = server.client(context()).list("/quotas");
     if (json) {
       ArrayNode array = Json.array();
-      quotas.forEach(quota -> array.addObject().put("user", user(quota)).put("quota", quota.path("name").asText())
+      quotas.forEach(quota -> array.addObject().put("user", user(quota)).put("quota", quota.path("name").asString())
           .set("value", quota.path("value")));
       console().print(Json.compact(array));
       return;
     }
     Table table = new Table("USER", "QUOTA", "PER SECOND");
-    quotas.forEach(quota -> table.row(user(quota), quota.path("name").asText(),
+    quotas.forEach(quota -> table.row(user(quota), quota.path("name").asString(),
         quota.path("value").decimalValue().stripTrailingZeros().toPlainString()));
     table.printTo(console());
   }
 
   private static String user(JsonNode quota) {
-    String name = quota.path("user_name").asText();
+    String name = quota.path("user_name").asString();
     return name.equals(DEFAULT) ? "default" : name;
   }
 

@@ -1,8 +1,5 @@
 package io.ottla.cli.access;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.node.ArrayNode;
-import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.ottla.cli.client.ClusterClient;
 import io.ottla.cli.client.Credentials;
 import io.ottla.cli.command.CommandGroup;
@@ -22,6 +19,9 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.node.ArrayNode;
+import tools.jackson.databind.node.ObjectNode;
 
 @Command(name = "users", description = "Manage users who authenticate with a password.",
     footer = {"", "Examples:", "  ottla users create alice",
@@ -38,7 +38,7 @@ public final class UsersCommand extends CommandGroup {
     JsonNode users = server.client(context()).list("/users");
     if (json) {
       ArrayNode array = Json.array();
-      users.forEach(user -> array.addObject().put("user", user.path("user_name").asText())
+      users.forEach(user -> array.addObject().put("user", user.path("user_name").asString())
           .put("enabled", user.path("is_enabled").asBoolean()).put("password", hasPassword(user))
           .putArray("scram").addAll(user.path("scram_mechanisms").valueStream().toList()));
       console().print(Json.compact(array));
@@ -46,7 +46,7 @@ public final class UsersCommand extends CommandGroup {
     }
     Table table = new Table("USER", "STATE", "CREDENTIALS");
     users.forEach(
-        user -> table.row(user.path("user_name").asText(),
+        user -> table.row(user.path("user_name").asString(),
             user.path("is_enabled").asBoolean() ? "enabled" : "disabled", credentials(user)));
     table.printTo(console());
   }
@@ -57,7 +57,7 @@ public final class UsersCommand extends CommandGroup {
 
   private static String credentials(JsonNode user) {
     return Stream.concat(hasPassword(user) ? Stream.of("password") : Stream.empty(),
-        user.path("scram_mechanisms").valueStream().map(JsonNode::asText)).collect(Collectors.joining(","));
+        user.path("scram_mechanisms").valueStream().map(JsonNode::asString)).collect(Collectors.joining(","));
   }
 
   @Command(name = "create", description = "Create a user. A new user has no permissions.",

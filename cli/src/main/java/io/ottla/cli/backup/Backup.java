@@ -1,7 +1,5 @@
 package io.ottla.cli.backup;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.ottla.cli.client.ClusterClient;
 import io.ottla.cli.client.Credentials;
 import io.ottla.cli.client.Maintenance;
@@ -21,6 +19,8 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.node.ObjectNode;
 
 /**
  * Writes an online backup of a cluster to a directory. Queue positions are copied before the {@link BackupPoint} is
@@ -73,7 +73,7 @@ public final class Backup {
     cluster.set("configs", restorable);
     ObjectNode readOnly = cluster.putObject(READ_ONLY_CONFIGS);
     for (JsonNode config : defaults) {
-      String name = config.path("name").asText();
+      String name = config.path("name").asString();
       if (List.of(RestoredSettings.MIN_INSYNC_REPLICAS, RestoredSettings.QUEUE_GRACE, DefaultMessages.MAX_ID)
           .contains(name)) {
         readOnly.set(name, config.path("value"));
@@ -159,8 +159,8 @@ public final class Backup {
   private static ObjectNode changed(JsonNode configs, String source) {
     ObjectNode changed = Json.object();
     for (JsonNode config : configs) {
-      if (config.path("source").asText().equals(source) && !config.path("is_read_only").asBoolean()) {
-        changed.set(config.path("name").asText(), config.path("value"));
+      if (config.path("source").asString().equals(source) && !config.path("is_read_only").asBoolean()) {
+        changed.set(config.path("name").asString(), config.path("value"));
       }
     }
     return changed;

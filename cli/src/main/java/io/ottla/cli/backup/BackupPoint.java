@@ -1,6 +1,5 @@
 package io.ottla.cli.backup;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import io.ottla.cli.client.ClusterClient;
 import io.ottla.cli.client.Reply;
 import io.ottla.cli.terminal.CommandFailure;
@@ -9,6 +8,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.stream.Collectors;
+import tools.jackson.databind.JsonNode;
 
 /**
  * The point in time that a backup copies: the end of each partition, and the offsets of the groups.
@@ -57,8 +57,8 @@ record BackupPoint(Map<String, Topic> topics, JsonNode groups) {
   private static BackupPoint of(JsonNode response) {
     return new BackupPoint(
         response.path("topics").valueStream()
-            .collect(Collectors.toMap(topic -> topic.path("topic").asText(),
-                topic -> new Topic(topic.path("topic_id").asText(),
+            .collect(Collectors.toMap(topic -> topic.path("topic").asString(),
+                topic -> new Topic(topic.path("topic_id").asString(),
                     topic.path("partitions").valueStream().map(BackupPoint::end).toList()))),
         StoredGroups.of(response.path("groups")));
   }

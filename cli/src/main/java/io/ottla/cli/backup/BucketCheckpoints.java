@@ -1,7 +1,5 @@
 package io.ottla.cli.backup;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.ottla.cli.client.ClusterClient;
 import io.ottla.cli.terminal.CommandFailure;
 import io.ottla.cli.terminal.Console;
@@ -15,6 +13,8 @@ import java.util.List;
 import java.util.Optional;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.node.ObjectNode;
 
 /** Reads the checkpoints of other clusters through the brokers, which have the credentials of the bucket. */
 final class BucketCheckpoints {
@@ -53,12 +53,12 @@ final class BucketCheckpoints {
   }
 
   static String select(JsonNode listing, String url, Optional<String> requested) {
-    String brokersUrl = listing.path("url").asText();
+    String brokersUrl = listing.path("url").asString();
     if (!url.replaceFirst("/$", "").equals(brokersUrl)) {
       throw new CommandFailure(ExitCode.CONFLICT, "the brokers read only " + brokersUrl + ", not " + url,
           "start the new cluster with the remote.storage.url of the lost cluster");
     }
-    String own = listing.path(CLUSTER_ID).asText();
+    String own = listing.path(CLUSTER_ID).asString();
     List<JsonNode> others = listing.path("clusters").valueStream().filter(one -> !id(one).equals(own)).toList();
     if (requested.map(own::equals).orElse(others.isEmpty() && !listing.path("clusters").isEmpty())) {
       throw new CommandFailure(requested.isPresent() ? ExitCode.CONFLICT : ExitCode.NOT_FOUND,
@@ -73,7 +73,7 @@ final class BucketCheckpoints {
     }
     String choices = others.isEmpty() ? "check remote.storage.url"
         : "select one with --cluster-id: " + others.stream()
-            .map(one -> id(one) + " (" + one.path("checkpoint_at").asText() + ")").collect(Collectors.joining(", "));
+            .map(one -> id(one) + " (" + one.path("checkpoint_at").asString() + ")").collect(Collectors.joining(", "));
     throw matching.isEmpty()
         ? new CommandFailure(ExitCode.NOT_FOUND,
             url + " has no checkpoint" + requested.map(id -> " of cluster " + id).orElse(""), choices)
@@ -82,7 +82,7 @@ final class BucketCheckpoints {
   }
 
   private static String id(JsonNode cluster) {
-    return cluster.path(CLUSTER_ID).asText();
+    return cluster.path(CLUSTER_ID).asString();
   }
 
   /**
@@ -94,7 +94,7 @@ final class BucketCheckpoints {
     ObjectNode cluster = open(
         (ObjectNode) client.get(PATH + "/" + ClusterClient.segment(clusterId) + "/checkpoint").path("checkpoint"),
         withUsers, secrets);
-    console.printErr("using the checkpoint of cluster " + clusterId + " from " + cluster.path("begun_at").asText());
+    console.printErr("using the checkpoint of cluster " + clusterId + " from " + cluster.path("begun_at").asString());
     return cluster;
   }
 
@@ -117,7 +117,7 @@ final class BucketCheckpoints {
   /** @param copies the stored ciphertext, and then those that the broker has encrypted with the brokers' secrets */
   private static ObjectNode decrypt(JsonNode copies, String clusterId, List<NodeSecret> secrets) {
     byte[] plaintext = copies.valueStream()
-        .flatMap(copy -> SecretBox.decrypt(secrets, clusterId, copy.asText()).stream()).findFirst()
+        .flatMap(copy -> SecretBox.decrypt(secrets, clusterId, copy.asString()).stream()).findFirst()
         .orElseThrow(() -> new CommandFailure(ExitCode.FAILED,
             "nothing was restored, because the checkpoint's users cannot be decrypted",
             (copies.size() > 1 ? "run the command in a controller's container, or set OTTLA_BROKER_SECRET_FILE"

@@ -1,6 +1,5 @@
 package io.ottla.cli.backup;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import io.ottla.cli.client.ClusterClient;
 import io.ottla.cli.client.Credentials;
 import io.ottla.cli.client.Schemas;
@@ -21,6 +20,7 @@ import java.util.Objects;
 import java.util.Set;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
+import tools.jackson.databind.JsonNode;
 
 /**
  * Restores a cluster from a checkpoint in its bucket, with its offsets. The restore is idempotent: a topic stays
@@ -49,7 +49,7 @@ final class BucketRestore implements QueueTopics {
     this.client = client;
     this.checkpoint = checkpoint;
     this.options = options;
-    this.arguments = Shell.quoted(url) + " --cluster-id " + checkpoint.path("cluster_id").asText();
+    this.arguments = Shell.quoted(url) + " --cluster-id " + checkpoint.path("cluster_id").asString();
     this.state = new ClusterState(console, client, credentials);
     this.settings = new TopicRestore(console, client, checkpoint, options, RestoredSettings::fromBucket);
     this.bucket = new BucketTopics(client, checkpoint, settings);
@@ -135,7 +135,7 @@ final class BucketRestore implements QueueTopics {
         inspectDeadLetters(entry);
       }
     }
-    checkpoint.path("stale").forEach(sentence -> warn(sentence.asText()));
+    checkpoint.path("stale").forEach(sentence -> warn(sentence.asString()));
   }
 
   private void inspectDeadLetters(JsonNode entry) {
@@ -205,7 +205,7 @@ final class BucketRestore implements QueueTopics {
     BucketTopic topic = existingNames.contains(inspected.name()) ? inspected : bucket.create(entry);
     settings.configure(entry);
     if (entry.has(Backup.SCHEMA)) {
-      new Schemas(client).restore(topic.name(), entry.path(Backup.SCHEMA).asText());
+      new Schemas(client).restore(topic.name(), entry.path(Backup.SCHEMA).asString());
     }
     return topic;
   }

@@ -1,9 +1,9 @@
 package io.ottla.cli.backup;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import io.ottla.cli.terminal.Console;
 import java.util.List;
 import java.util.OptionalLong;
+import tools.jackson.databind.JsonNode;
 
 /**
  * The records of a topic in a bucket, as the broker reports them. They keep their offsets.
@@ -15,7 +15,7 @@ record BucketTopic(JsonNode entry, List<JsonNode> partitions) implements Restore
   static final String REMOTE = "remote";
 
   static boolean isCopy(JsonNode entry) {
-    return entry.path(REMOTE).path("kind").asText().equals("COPY");
+    return entry.path(REMOTE).path("kind").asString().equals("COPY");
   }
 
   String name() {
@@ -72,6 +72,6 @@ record BucketTopic(JsonNode entry, List<JsonNode> partitions) implements Restore
   /** Returns why partitions have fewer records than the checkpoint lists as uploaded. */
   List<String> losses() {
     return partitions.stream().filter(one -> one.hasNonNull("loss"))
-        .map(one -> "partition " + name() + "-" + one.path("partition_id") + ": " + one.path("loss").asText()).toList();
+        .map(one -> "partition " + name() + "-" + one.path("partition_id") + ": " + one.path("loss").asString()).toList();
   }
 }

@@ -1,7 +1,5 @@
 package io.ottla.cli.backup;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.ottla.cli.client.ClusterClient;
 import io.ottla.cli.client.Reply;
 import io.ottla.cli.client.Topics;
@@ -12,6 +10,8 @@ import io.ottla.cli.terminal.Json;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.node.ObjectNode;
 
 /** A client for the routes with which brokers restore a topic from their bucket. */
 final class BucketTopics {
@@ -52,11 +52,11 @@ final class BucketTopics {
     NewTopic topic = settings.pausedTopic(entry);
     JsonNode remote = entry.path(BucketTopic.REMOTE);
     ObjectNode body = Json.object().put("topic_name", topic.name())
-        .put("replication_factor", topic.replicationFactor().orElseThrow()).put("kind", remote.path("kind").asText())
+        .put("replication_factor", topic.replicationFactor().orElseThrow()).put("kind", remote.path("kind").asString())
         .put("next_producer_id", checkpoint.path("next_producer_id").asLong()).put("validate_only", validateOnly);
     topic.configs().forEach(body.putObject("configs")::put);
-    body.putArray("origins").add(Json.object().put("cluster_id", checkpoint.path("cluster_id").asText())
-        .put("topic_id", entry.path("id").asText())).addAll(remote.path("origins").valueStream().toList());
+    body.putArray("origins").add(Json.object().put("cluster_id", checkpoint.path("cluster_id").asString())
+        .put("topic_id", entry.path("id").asString())).addAll(remote.path("origins").valueStream().toList());
     body.set("partitions", remote.path("logs"));
     Reply reply = client.write("POST", PATH, body, LISTING_LIMIT);
     if (reply.errorCode() == CORRUPT_CODE) {

@@ -9,9 +9,6 @@ import static io.ottla.cli.backup.StoredCheckpoint.REDRIVE_OFFSETS;
 import static io.ottla.cli.backup.StoredCheckpoint.SIGNERS;
 import static io.ottla.cli.backup.StoredCheckpoint.UNSETTLED;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.node.ArrayNode;
-import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.ottla.cli.client.ClusterClient;
 import io.ottla.cli.client.Reply;
 import io.ottla.cli.terminal.CommandFailure;
@@ -26,6 +23,9 @@ import java.util.TreeSet;
 import java.util.function.Consumer;
 import java.util.function.IntToLongFunction;
 import org.jspecify.annotations.Nullable;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.node.ArrayNode;
+import tools.jackson.databind.node.ObjectNode;
 
 /**
  * Translates a queue's checkpoint to the offsets of the restored topics, and sends it to a queue that was created with

@@ -1,8 +1,5 @@
 package io.ottla.cli.backup;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.node.ObjectNode;
-import com.fasterxml.jackson.databind.node.TextNode;
 import io.ottla.cli.client.ClusterClient;
 import io.ottla.cli.client.Credentials;
 import io.ottla.cli.client.Maintenance;
@@ -18,6 +15,9 @@ import java.util.OptionalInt;
 import java.util.Set;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.node.ObjectNode;
+import tools.jackson.databind.node.StringNode;
 
 /** Restores the state that belongs to no topic: ACLs, cluster-wide settings, the schema registry and users. */
 final class ClusterState {
@@ -142,7 +142,7 @@ final class ClusterState {
     String limit = defaults.get(REGISTRY_LIMIT);
     return limit != null && maintenance.brokerConfigs(Optional.empty()).valueStream()
         .anyMatch(current -> Restore.name(current).equals(REGISTRY_LIMIT)
-            && new TextNode(limit).asLong(Long.MAX_VALUE) < current.path("value").asLong());
+            && new StringNode(limit).asLong(Long.MAX_VALUE) < current.path("value").asLong());
   }
 
   /**
@@ -157,8 +157,8 @@ final class ClusterState {
     replicationFactor.ifPresent(factor -> defaults.put(DEFAULT_REPLICATION_FACTOR, Integer.toString(factor)));
     if (otherTopics) {
       for (JsonNode current : maintenance.brokerConfigs(Optional.empty())) {
-        String name = current.path("name").asText();
-        String value = current.path("value").asText();
+        String name = current.path("name").asString();
+        String value = current.path("value").asString();
         String wanted = defaults.getOrDefault(name, value);
         if (!wanted.equals(value)
             && (DELETES_RECORDS.matcher(name).matches() || ENDANGERS_RECORDS.contains(name + "=" + wanted))) {

@@ -1,6 +1,5 @@
 package io.ottla.cli.backup;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import io.ottla.cli.client.ClusterClient;
 import io.ottla.cli.client.Topics;
 import io.ottla.cli.client.Topics.Summary;
@@ -9,6 +8,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Collectors;
+import tools.jackson.databind.JsonNode;
 
 /**
  * Limits a restore from a bucket that has already run to its end. Whatever the cluster lacks by then may have been
@@ -21,7 +21,7 @@ final class CompletedRestore {
   /** Returns the options of the repeated run, or nothing if it has no work. */
   static Optional<Restore.Options> limit(Console console, ClusterClient client, JsonNode checkpoint,
       Restore.Options options) {
-    console.printErr("this cluster has already restored cluster " + checkpoint.path("cluster_id").asText()
+    console.printErr("this cluster has already restored cluster " + checkpoint.path("cluster_id").asString()
         + ", so missing users, API keys, ACLs, quotas, schemas and cluster defaults are not restored again; to restore "
         + "them, add --only-users or --recreate-deleted");
     List<String> topics = options.only().isEmpty() ? paused(console, client, checkpoint, options) : options.only();

@@ -1,7 +1,5 @@
 package io.ottla.cli.backup;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.ottla.cli.client.QueueAddress;
 import java.time.Duration;
 import java.time.Instant;
@@ -10,6 +8,8 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.function.Consumer;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.node.ObjectNode;
 
 /**
  * Selects the group offsets and queue positions of a restore from a bucket. If the uploads were behind, a checkpoint
@@ -29,7 +29,7 @@ final class CoveredPositions {
       return;
     }
     JsonNode heldBy = checkpoint.at("/coverage/held_by");
-    String cause = heldBy.isTextual() ? "the uploads of partition " + heldBy.asText() + " were behind"
+    String cause = heldBy.isString() ? "the uploads of partition " + heldBy.asString() + " were behind"
         : "the uploads may have been behind";
     if (newest) {
       notices.accept("warning: the newest group offsets and queue positions can skip input whose output is lost, "
@@ -45,9 +45,9 @@ final class CoveredPositions {
 
   private static void replace(JsonNode entries, JsonNode covered, String key, List<String> fields) {
     Map<String, JsonNode> byKey = new HashMap<>();
-    covered.forEach(one -> byKey.put(one.path(key).asText(), one));
+    covered.forEach(one -> byKey.put(one.path(key).asString(), one));
     for (JsonNode entry : entries) {
-      if (byKey.get(entry.path(key).asText()) instanceof ObjectNode earlier) {
+      if (byKey.get(entry.path(key).asString()) instanceof ObjectNode earlier) {
         if (entry.has("positions")) {
           earlier.set(NEWEST_POSITIONS, entry.get("positions"));
         }
@@ -59,8 +59,8 @@ final class CoveredPositions {
   /** Reports each queue and subscription that {@link #select} has rewound to below the start of a restored log. */
   static void reportDeletedJobs(JsonNode checkpoint, Map<String, BucketTopic> restored, Consumer<String> losses) {
     StoredQueue.KINDS.forEach(kind -> checkpoint.path(kind.plural()).forEach(queue -> {
-      BucketTopic topic = restored.get(queue.path("topic").asText());
-      String title = kind.label() + " " + QueueAddress.printable(queue.path("name").asText());
+      BucketTopic topic = restored.get(queue.path("topic").asString());
+      String title = kind.label() + " " + QueueAddress.printable(queue.path("name").asString());
       JsonNode newest = queue.path(NEWEST_POSITIONS);
       for (int partition = 0; topic != null && partition < newest.size(); partition++) {
         reportDeleted(title + " in " + topic.name() + "-" + partition, queue.path("positions").path(partition).asLong(),
@@ -84,7 +84,7 @@ final class CoveredPositions {
     }
     Instant covered = Instant.ofEpochMilli(coveredMs);
     try {
-      Duration age = Duration.between(covered, Instant.parse(checkpoint.path("begun_at").asText()));
+      Duration age = Duration.between(covered, Instant.parse(checkpoint.path("begun_at").asString()));
       return covered + ", " + Math.max(0, age.toSeconds()) + "s before the checkpoint";
     } catch (DateTimeParseException e) { // a restore does not require that field
       return covered.toString();

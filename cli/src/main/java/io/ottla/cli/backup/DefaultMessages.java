@@ -1,6 +1,5 @@
 package io.ottla.cli.backup;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import io.ottla.cli.client.ClusterClient;
 import io.ottla.cli.client.Maintenance;
 import io.ottla.cli.client.Maintenance.Changes;
@@ -12,6 +11,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.function.BooleanSupplier;
+import tools.jackson.databind.JsonNode;
 
 /** Keeps the default Protobuf message of each restored subject, which depends on a cluster setting. */
 final class DefaultMessages {
@@ -30,7 +30,7 @@ final class DefaultMessages {
     this.maintenance = new Maintenance(client);
     // An older backup has no such setting. It gets the value that the upgrade of its cluster would set.
     this.maxId = cluster.path(Backup.READ_ONLY_CONFIGS).path(MAX_ID)
-        .asText(cluster.path("configs").path(MAX_ID).asText(Long.toString(restored.nextId() - 1)));
+        .asString(cluster.path("configs").path(MAX_ID).asString(Long.toString(restored.nextId() - 1)));
     this.restored = restored;
     this.target = target;
   }
@@ -39,7 +39,7 @@ final class DefaultMessages {
   boolean check() {
     return attempt(() -> {
       boolean differs = dependsOnSetting(restored) && maintenance.brokerConfigs(Optional.empty()).valueStream()
-          .anyMatch(one -> Restore.name(one).equals(MAX_ID) && !one.path("value").asText().equals(maxId));
+          .anyMatch(one -> Restore.name(one).equals(MAX_ID) && !one.path("value").asString().equals(maxId));
       if (differs && dependsOnSetting(target)) {
         return report("it would also apply to the existing subjects");
       }
@@ -69,7 +69,7 @@ final class DefaultMessages {
 
   private static boolean dependsOnSetting(RegistryCopy registry) {
     return registry.subjects().values().stream().anyMatch(subject -> subject.versions().values().stream()
-        .filter(version -> version.body().path("schemaType").asText().equals("PROTOBUF")).count() > 1);
+        .filter(version -> version.body().path("schemaType").asString().equals("PROTOBUF")).count() > 1);
   }
 
   private boolean report(String cause) {

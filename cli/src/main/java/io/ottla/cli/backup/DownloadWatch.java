@@ -1,6 +1,5 @@
 package io.ottla.cli.backup;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import io.ottla.cli.client.ClusterClient;
 import io.ottla.cli.command.Durations;
 import io.ottla.cli.terminal.Console;
@@ -14,6 +13,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
+import tools.jackson.databind.JsonNode;
 
 /**
  * A watchdog for the downloads of restored compacted topics. The partitions share the brokers' threads and rate limits,
@@ -91,7 +91,7 @@ final class DownloadWatch {
 
   private List<JsonNode> downloadingPartitions(String topic) {
     return client.get(client.cluster() + "/storage?topic=" + ClusterClient.segment(topic)).at("/topics/0/partitions")
-        .valueStream().filter(one -> List.of("DOWNLOADING", "NO_LEADER").contains(one.path("state").asText())).toList();
+        .valueStream().filter(one -> List.of("DOWNLOADING", "NO_LEADER").contains(one.path("state").asString())).toList();
   }
 
   /** Returns whether a partition is larger than ever, or has finished since the last check. */
@@ -123,7 +123,7 @@ final class DownloadWatch {
       return partition.hasNonNull("leader_id") ? "its leader does not respond" : "it has no leader";
     }
     return partition.path("last_error")
-        .asText("its leader reports no error; if the bucket is slow or rate-limited, raise --download-timeout");
+        .asString("its leader reports no error; if the bucket is slow or rate-limited, raise --download-timeout");
   }
 
   private static String name(String topic, JsonNode partition) {

@@ -1,6 +1,5 @@
 package io.ottla.cli.backup;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import io.ottla.cli.client.ClusterClient;
 import io.ottla.cli.client.Credentials;
 import io.ottla.cli.client.Mirrors;
@@ -19,6 +18,7 @@ import java.util.Set;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
+import tools.jackson.databind.JsonNode;
 
 /**
  * Restores the state that a mirror does not copy from a backup of its source, after the switch. It changes no records,
@@ -77,11 +77,11 @@ final class MirrorRestore implements QueueTopics {
   private List<JsonNode> promotedTopics() {
     List<JsonNode> wanted = Restore.wanted(cluster.path("topics"), options.only());
     JsonNode described = mirrors.describe(mirror);
-    String source = described.path("source_cluster_id").asText();
-    if (!source.equals(cluster.path("cluster_id").asText())) {
+    String source = described.path("source_cluster_id").asString();
+    if (!source.equals(cluster.path("cluster_id").asString())) {
       throw new CommandFailure(ExitCode.CONFLICT,
           QueueAddress.printable("nothing was restored, because the backup is of cluster "
-              + cluster.path("cluster_id").asText() + ", but mirror " + mirror + " copies cluster " + source),
+              + cluster.path("cluster_id").asString() + ", but mirror " + mirror + " copies cluster " + source),
           "use a backup of the mirror's source");
     }
     Set<String> mirroring = names(described, Mirrors::isMirrorTopic);
@@ -103,7 +103,7 @@ final class MirrorRestore implements QueueTopics {
   }
 
   private static Set<String> names(JsonNode described, Predicate<JsonNode> selected) {
-    return described.path("mirror_topics").valueStream().filter(selected).map(topic -> topic.path("topic").asText())
+    return described.path("mirror_topics").valueStream().filter(selected).map(topic -> topic.path("topic").asString())
         .collect(Collectors.toSet());
   }
 
@@ -138,7 +138,7 @@ final class MirrorRestore implements QueueTopics {
 
   private void restoreSchema(JsonNode topic) {
     String name = Restore.name(topic);
-    String wanted = topic.path(Backup.SCHEMA).asText();
+    String wanted = topic.path(Backup.SCHEMA).asString();
     Schemas schemas = new Schemas(client);
     try {
       var existing = schemas.get(name);

@@ -1,12 +1,12 @@
 package io.ottla.cli.backup;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import io.ottla.cli.terminal.CommandFailure;
 import io.ottla.cli.terminal.Console;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.stream.Collectors;
+import tools.jackson.databind.JsonNode;
 
 /**
  * Enables the retention and compaction of restored topics whose queues exist. Brokers keep unsettled records only for
@@ -36,7 +36,7 @@ final class PausedTopics {
   boolean resume(List<StoredQueue> failed, Map<String, ? extends RestoredTopic> contents) {
     boolean succeeded = true;
     for (JsonNode topic : cluster.path("topics")) {
-      String name = topic.path("name").asText();
+      String name = topic.path("name").asString();
       try {
         if (!users(name, selected).isEmpty() && contents.containsKey(name) && topics.isPaused(name)) {
           // A queue that this run has not selected may be missing as long as its own topic is paused.

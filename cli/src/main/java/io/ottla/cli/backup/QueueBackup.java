@@ -1,7 +1,5 @@
 package io.ottla.cli.backup;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.ottla.cli.client.ClusterClient;
 import io.ottla.cli.client.QueueClient.Kind;
 import io.ottla.cli.terminal.CommandFailure;
@@ -11,6 +9,8 @@ import io.ottla.cli.terminal.Json;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.node.ObjectNode;
 
 /**
  * The queues and subscriptions of a backup in progress. Their positions and checkpoints must be read before the
@@ -90,7 +90,7 @@ final class QueueBackup {
   /** Adds the queues and subscriptions whose topics are in {@code cluster.json} to that document, and returns them. */
   List<StoredQueue> addTo(ObjectNode cluster) {
     Set<String> topics =
-        Set.copyOf(cluster.path("topics").valueStream().map(one -> one.path("name").asText()).toList());
+        Set.copyOf(cluster.path("topics").valueStream().map(one -> one.path("name").asString()).toList());
     for (StoredQueue queue : found) {
       if (topics.contains(queue.topic())) {
         queue.addTo(cluster);

@@ -1,7 +1,5 @@
 package io.ottla.cli.backup;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.ottla.cli.client.ClusterClient;
 import io.ottla.cli.client.QueueAddress;
 import io.ottla.cli.client.QueueClient.Kind;
@@ -14,6 +12,8 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Predicate;
 import java.util.stream.IntStream;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.node.ObjectNode;
 
 /**
  * Restores queues and subscriptions, after the records of their topics. A failure affects only its own queue, and a
@@ -100,7 +100,7 @@ final class QueueRestore {
       return false;
     }
     JsonNode description = ClusterClient.checked(reply).json();
-    String topic = description.path("topic").asText();
+    String topic = description.path("topic").asString();
     if (!topic.equals(queue.topic())) {
       throw new CommandFailure(ExitCode.CONFLICT, "the name is in use for topic " + topic);
     }
@@ -163,7 +163,7 @@ final class QueueRestore {
   /** A restored queue belongs to the user who restores it, so revocations of its former owner no longer apply. */
   private static void addOwnerWarnings(StoredQueue queue, JsonNode created, List<String> warnings) {
     JsonNode former = queue.ownership().path("owner");
-    if (former.isTextual() && !former.equals(created.path("owner"))) {
+    if (former.isString() && !former.equals(created.path("owner"))) {
       warnings.add("was owned by " + former + ", and now has "
           + (created.hasNonNull("owner") ? "the owner " + created.path("owner") : "no owner")
           + "; the former owner can take it back with `" + queue.address().command("adopt") + "`");
@@ -267,7 +267,7 @@ final class QueueRestore {
               + queue.address().command("resume") + "`"
           : ""));
     } else {
-      console.print(queue.title() + " has the new secret " + created.path("secret").asText());
+      console.print(queue.title() + " has the new secret " + created.path("secret").asString());
       console.printErr(queue.title() + " is paused"
           + (queue.state().equals("active") ? "" : ", and was " + queue.state() + " at the time of the backup")
           + "; its secret is not shown again. Install the secret in the receiver, then run `ottla subscriptions resume "

@@ -1,6 +1,5 @@
 package io.ottla.cli.backup;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import io.ottla.cli.client.ClusterClient;
 import io.ottla.cli.client.Maintenance;
 import io.ottla.cli.client.Maintenance.Partition;
@@ -26,6 +25,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.concurrent.atomic.AtomicBoolean;
 import org.jspecify.annotations.Nullable;
+import tools.jackson.databind.JsonNode;
 
 /**
  * Copies the records of the topics up to a {@link BackupPoint}.
@@ -115,7 +115,7 @@ final class RecordBackup {
 
   private static boolean isCompacted(JsonNode configs) {
     return configs.valueStream()
-        .anyMatch(one -> Restore.name(one).equals("cleanup.policy") && one.path("value").asText().contains("compact"));
+        .anyMatch(one -> Restore.name(one).equals("cleanup.policy") && one.path("value").asString().contains("compact"));
   }
 
   /** Discards the copied records of a topic. */

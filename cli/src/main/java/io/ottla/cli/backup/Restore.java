@@ -1,6 +1,5 @@
 package io.ottla.cli.backup;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import io.ottla.cli.client.ClusterClient;
 import io.ottla.cli.client.Credentials;
 import io.ottla.cli.client.Schemas;
@@ -25,6 +24,7 @@ import java.util.Set;
 import java.util.TreeSet;
 import java.util.function.BiConsumer;
 import java.util.stream.IntStream;
+import tools.jackson.databind.JsonNode;
 
 /**
  * Restores a backup into a cluster that has none of the backup's topics. Records keep their partition, order and
@@ -160,7 +160,7 @@ public final class Restore {
 
   private static void restoreSchema(Schemas schemas, JsonNode topic) {
     try {
-      schemas.restore(name(topic), topic.path(Backup.SCHEMA).asText());
+      schemas.restore(name(topic), topic.path(Backup.SCHEMA).asString());
     } catch (CommandFailure failure) {
       throw new CommandFailure(failure.exitCode(),
           "the records of topic " + name(topic) + " were restored, but its schema was not: " + failure.text(),
@@ -174,7 +174,7 @@ public final class Restore {
   }
 
   static String name(JsonNode topic) {
-    return topic.path("name").asText();
+    return topic.path("name").asString();
   }
 
   /** Returns the backup's topics that are selected for the restore. */
@@ -204,7 +204,7 @@ public final class Restore {
 
   static Map<String, String> configs(JsonNode stored) {
     Map<String, String> configs = new LinkedHashMap<>();
-    stored.properties().forEach(one -> configs.put(one.getKey(), one.getValue().asText()));
+    stored.properties().forEach(one -> configs.put(one.getKey(), one.getValue().asString()));
     return configs;
   }
 

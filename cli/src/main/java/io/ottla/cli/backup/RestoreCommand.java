@@ -1,6 +1,5 @@
 package io.ottla.cli.backup;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import io.ottla.cli.client.ClusterClient;
 import io.ottla.cli.command.ClientCommand;
 import io.ottla.cli.command.Durations;
@@ -18,6 +17,7 @@ import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
+import tools.jackson.databind.JsonNode;
 
 @Command(name = "restore", description = "Restore the topics of a backup, or a lost cluster from its bucket.",
     footer = {"", "Examples:", "  ottla restore /backups/monday --server http://new-cluster:8082",

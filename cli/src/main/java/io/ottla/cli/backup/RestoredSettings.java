@@ -1,6 +1,5 @@
 package io.ottla.cli.backup;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import io.ottla.cli.client.Maintenance.Changes;
 import java.time.Duration;
 import java.util.LinkedHashMap;
@@ -10,6 +9,7 @@ import java.util.OptionalLong;
 import java.util.TreeMap;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
+import tools.jackson.databind.JsonNode;
 
 /**
  * Decides the settings of one restored topic. While the records are loaded, no setting may reject, rewrite or delete a
@@ -91,7 +91,7 @@ final class RestoredSettings {
    */
   static Map<String, String> fromBucket(JsonNode topic, Map<String, String> sourceDefaults) {
     String policy = topic.path("configs").path(CLEANUP_POLICY)
-        .asText(sourceDefaults.getOrDefault("log.cleanup.policy", "delete"));
+        .asString(sourceDefaults.getOrDefault("log.cleanup.policy", "delete"));
     Map<String, String> settings = new TreeMap<>(Map.of(CLEANUP_POLICY, policy, RETENTION_MS, PAUSED_MS,
         RETENTION_BYTES, "-1", MIN_COMPACTION_LAG, PAUSED_MS, MAX_COMPACTION_LAG, Long.toString(Long.MAX_VALUE)));
     if (BucketTopic.isCopy(topic)) {
@@ -123,7 +123,7 @@ final class RestoredSettings {
 
   private static boolean has(JsonNode described, String name, String value) {
     return described.valueStream()
-        .anyMatch(one -> one.path("name").asText().equals(name) && one.path("value").asText().equals(value));
+        .anyMatch(one -> one.path("name").asString().equals(name) && one.path("value").asString().equals(value));
   }
 
   /**
@@ -138,22 +138,22 @@ final class RestoredSettings {
   Map<String, String> keepInheritedValues(Map<String, String> sourceDefaults, JsonNode described) {
     Map<String, String> beforeLoading = new TreeMap<>();
     for (JsonNode setting : described) {
-      String name = setting.path("name").asText();
+      String name = setting.path("name").asString();
       List<JsonNode> defaults = setting.path("synonyms").valueStream()
-          .filter(synonym -> !synonym.path("source").asText().equals("DYNAMIC_TOPIC_CONFIG")).toList();
+          .filter(synonym -> !synonym.path("source").asString().equals("DYNAMIC_TOPIC_CONFIG")).toList();
       // The default of remote.storage.enable is copied to new topics, so no existing topic inherits it.
       // BucketSettings has decided whether the topic keeps an inherited copy.
       if (own.containsKey(name) || defaults.isEmpty() || name.equals(BucketSettings.TIERED)
           || (name.equals(BucketSettings.COPIED) && !temporary.containsKey(name))) {
         continue;
       }
-      String target = defaults.getFirst().path("value").asText();
+      String target = defaults.getFirst().path("value").asString();
       JsonNode builtIn = defaults.getLast();
-      String clusterName = builtIn.path("name").asText();
+      String clusterName = builtIn.path("name").asString();
       String source = name.equals(MIN_INSYNC_REPLICAS)
           ? stricterMinInsync(sourceDefaults.getOrDefault(name, target), target)
           : sourceDefaults.getOrDefault(clusterName,
-              clusterName.equals(QUEUE_GRACE) ? target : builtIn.path("value").asText());
+              clusterName.equals(QUEUE_GRACE) ? target : builtIn.path("value").asString());
       inherited.put(name, source);
       if (!source.equals(target)) {
         own.put(name, source);

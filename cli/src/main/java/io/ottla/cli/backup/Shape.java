@@ -1,14 +1,14 @@
 package io.ottla.cli.backup;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
+import tools.jackson.databind.JsonNode;
 
 /** A minimal JSON schema, which specifies fields and their types. It ignores unknown fields. */
 @FunctionalInterface
 interface Shape {
-  Shape TEXT = of("a string", JsonNode::isTextual);
-  Shape TEXT_OR_NULL = of("a string or null", value -> value.isTextual() || value.isNull());
+  Shape TEXT = of("a string", JsonNode::isString);
+  Shape TEXT_OR_NULL = of("a string or null", value -> value.isString() || value.isNull());
   Shape BOOLEAN = of("true or false", JsonNode::isBoolean);
   Shape INT = of("a 32-bit integer", value -> value.isIntegralNumber() && value.canConvertToInt());
   Shape LONG = of("a 64-bit integer", value -> value.isIntegralNumber() && value.canConvertToLong());

@@ -1,11 +1,11 @@
 package io.ottla.cli.backup;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import java.util.Collection;
 import java.util.List;
 import java.util.Set;
 import java.util.function.Consumer;
 import java.util.stream.Collectors;
+import tools.jackson.databind.JsonNode;
 
 /** Finds the topics that a restore from a bucket may leave without their part of a committed transaction. */
 final class SplitTransactions {
@@ -29,7 +29,7 @@ final class SplitTransactions {
       report(all, "the source uploaded records after its last checkpoint", losses);
     } else {
       Set<String> incomplete =
-          check.path(INCOMPLETE_TOPICS).valueStream().map(JsonNode::asText).collect(Collectors.toSet());
+          check.path(INCOMPLETE_TOPICS).valueStream().map(JsonNode::asString).collect(Collectors.toSet());
       report(all.stream().filter(incomplete::contains).toList(), "their uploads were behind", losses);
     }
   }

@@ -1,13 +1,13 @@
 package io.ottla.cli.backup;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.ottla.cli.client.ClusterClient;
 import io.ottla.cli.client.QueueAddress;
 import io.ottla.cli.client.Reply;
 import io.ottla.cli.terminal.Json;
 import java.util.List;
 import java.util.function.BiConsumer;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.node.ObjectNode;
 
 /**
  * A queue's unsettled records and its progress in the dead-letter topic, with the offsets of the source cluster. The
@@ -49,7 +49,7 @@ record StoredCheckpoint(JsonNode json) {
           body.path(field).forEach(all.withArrayProperty(field)::add);
         }
       }
-      page = body.path("next_page").asText("");
+      page = body.path("next_page").asString("");
       if (page.isEmpty()) {
         return new StoredCheckpoint(all.without("next_page"));
       }

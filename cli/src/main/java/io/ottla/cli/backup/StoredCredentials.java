@@ -1,7 +1,5 @@
 package io.ottla.cli.backup;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.ottla.cli.terminal.Json;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -13,6 +11,8 @@ import java.util.Set;
 import java.util.function.Consumer;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.node.ObjectNode;
 
 /**
  * Helpers for a backup's users, API keys, SCRAM credentials, ACLs and quotas, in the JSON format of
@@ -50,12 +50,12 @@ final class StoredCredentials {
     }
 
     private String owner(JsonNode one) {
-      return one.at(owner).asText().replaceFirst("^User:", "");
+      return one.at(owner).asString().replaceFirst("^User:", "");
     }
 
     private String identity(JsonNode one) {
       return Arrays.stream(identity.split(" ")).map(one::at).filter(part -> !part.isNull() && !part.isMissingNode())
-          .map(part -> part.isTextual() ? part.asText() : part.toString()).collect(Collectors.joining(" of "));
+          .map(part -> part.isString() ? part.asString() : part.toString()).collect(Collectors.joining(" of "));
     }
   }
 
@@ -110,7 +110,7 @@ final class StoredCredentials {
           continue;
         }
         String owner = kind.owner(one);
-        boolean conflicts = conflictingUsers.contains(owner) && !one.path("permission").asText().equals("DENY");
+        boolean conflicts = conflictingUsers.contains(owner) && !one.path("permission").asString().equals("DENY");
         if (conflicts && named.add(owner)) {
           kept.accept("user " + owner + " already exists and keeps its password, API keys and permissions");
         }
@@ -141,7 +141,7 @@ final class StoredCredentials {
     Set<String> conflictingUsers = new HashSet<>();
     existing.path(Kind.USER.field).forEach(user -> {
       String name = Kind.USER.identity(user);
-      if (!same.contains(user) || (user.path("verifier").asText().isEmpty() && withOtherScram.contains(name))) {
+      if (!same.contains(user) || (user.path("verifier").asString().isEmpty() && withOtherScram.contains(name))) {
         conflictingUsers.add(name);
       }
     });

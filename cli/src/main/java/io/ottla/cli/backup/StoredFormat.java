@@ -9,11 +9,11 @@ import static io.ottla.cli.backup.Shape.TEXT;
 import static io.ottla.cli.backup.Shape.TEXT_OR_NULL;
 import static io.ottla.cli.backup.Shape.listOf;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import io.ottla.cli.terminal.CommandFailure;
 import io.ottla.cli.terminal.ExitCode;
 import java.util.ArrayList;
 import java.util.List;
+import tools.jackson.databind.JsonNode;
 
 /**
  * The schemas of a backup's {@code cluster.json} and of a cluster checkpoint. A restore validates the document before

@@ -1,7 +1,5 @@
 package io.ottla.cli.backup;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.ottla.cli.client.ClusterClient;
 import io.ottla.cli.client.QueueAddress;
 import io.ottla.cli.terminal.CommandFailure;
@@ -12,6 +10,8 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.node.ObjectNode;
 
 /** The settings of consumer groups and share groups in a backup's {@code cluster.json}. Older backups have none. */
 final class StoredGroupConfigs {
@@ -53,14 +53,14 @@ final class StoredGroupConfigs {
    */
   boolean restore(JsonNode cluster, List<StoredQueue> queues, Restore.Options options) {
     List<JsonNode> wanted = cluster.path(FIELD).valueStream().filter(group -> options.only().isEmpty()
-        || queues.stream().anyMatch(queue -> queue.name().equals(group.path(GROUP).asText()))).toList();
+        || queues.stream().anyMatch(queue -> queue.name().equals(group.path(GROUP).asString()))).toList();
     if (wanted.isEmpty()) {
       return true;
     }
     Set<String> configured = new HashSet<>();
     JsonNode existing;
     try {
-      list().forEach(group -> configured.add(group.path(GROUP).asText()));
+      list().forEach(group -> configured.add(group.path(GROUP).asString()));
       existing = client.get("/queues").path("queues");
     } catch (CommandFailure failure) {
       wanted.forEach(group -> reportFailure(group, failure));
@@ -70,12 +70,12 @@ final class StoredGroupConfigs {
         .filter(queue -> queue.wasBlocked() && !options.adoptBlocked()).map(StoredQueue::name).toList());
     boolean complete = true;
     for (JsonNode group : wanted) {
-      String id = group.path(GROUP).asText();
+      String id = group.path(GROUP).asString();
       try {
         if (configured.contains(id)) {
           console.printErr(title(group) + " already has settings, which are left unchanged");
         } else {
-          existing.valueStream().filter(queue -> queue.path("name").asText().equals(id))
+          existing.valueStream().filter(queue -> queue.path("name").asString().equals(id))
               .forEach(queue -> requireUnchanged(queue, group.path("configs")));
           alter(group, blocked.contains(id));
         }
@@ -90,27 +90,27 @@ final class StoredGroupConfigs {
   /** Throws if a group's settings would change one of its existing queues, or would unblock it with a new owner. */
   private static void requireUnchanged(JsonNode queue, JsonNode configs) {
     boolean differs = QUEUE_FIELDS.entrySet().stream().anyMatch(field -> configs.has(field.getKey())
-        && !configs.path(field.getKey()).asText().equals(queue.path(field.getValue()).asText("")));
+        && !configs.path(field.getKey()).asString().equals(queue.path(field.getValue()).asString("")));
     if (differs || (configs.has(DEAD_LETTER_TOPIC) && queue.hasNonNull("blocked_reason"))) {
       throw new CommandFailure(ExitCode.CONFLICT,
-          "they would change its existing queue of topic " + queue.path("topic").asText());
+          "they would change its existing queue of topic " + queue.path("topic").asString());
     }
   }
 
   /** The user who sets a group's dead-letter topic owns its later queues, so a blocked group needs consent. */
   private void alter(JsonNode group, boolean blocked) {
     JsonNode deadLetters = group.path("configs").path(DEAD_LETTER_TOPIC);
-    if (blocked && deadLetters.isTextual()) {
+    if (blocked && deadLetters.isString()) {
       throw new CommandFailure(ExitCode.DENIED,
           "its owner was not authorized at the time of the backup, so check its dead-letter topic");
     }
     ObjectNode body = Json.object();
     Restore.configs(group.path("configs"))
         .forEach((name, value) -> body.withArrayProperty("data").addObject().put("name", name).put("value", value));
-    client.change("POST", "/consumer-groups/" + ClusterClient.segment(group.path(GROUP).asText()) + "/configs:alter",
+    client.change("POST", "/consumer-groups/" + ClusterClient.segment(group.path(GROUP).asString()) + "/configs:alter",
         body);
-    console.printErr("restored the settings of " + title(group) + (deadLetters.isTextual()
-        ? "; its new queues copy dead letters to topic " + deadLetters.asText() + " with your permissions"
+    console.printErr("restored the settings of " + title(group) + (deadLetters.isString()
+        ? "; its new queues copy dead letters to topic " + deadLetters.asString() + " with your permissions"
         : ""));
   }
 
@@ -120,6 +120,6 @@ final class StoredGroupConfigs {
   }
 
   private static String title(JsonNode group) {
-    return "group " + QueueAddress.printable(group.path(GROUP).asText());
+    return "group " + QueueAddress.printable(group.path(GROUP).asString());
   }
 }

@@ -1,8 +1,5 @@
 package io.ottla.cli.backup;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.node.ArrayNode;
-import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.ottla.cli.client.ClusterClient;
 import io.ottla.cli.client.Groups;
 import io.ottla.cli.client.Maintenance.Partition;
@@ -20,6 +17,9 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
 import java.util.function.Consumer;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.node.ArrayNode;
+import tools.jackson.databind.node.ObjectNode;
 
 /**
  * The consumer groups in a backup's {@code cluster.json}. For each group, {@code offsets} holds the committed offsets,
@@ -53,12 +53,12 @@ final class StoredGroups {
       List<Position> found = new ArrayList<>();
       for (String field : List.of(COMMITS, STARTS)) {
         for (JsonNode one : group.path(field)) {
-          found.add(new Position(new Partition(one.path("topic").asText(), one.path("partition").asInt()),
-              one.path("offset").asLong(), one.path("metadata").asText(), field.equals(STARTS),
+          found.add(new Position(new Partition(one.path("topic").asString(), one.path("partition").asInt()),
+              one.path("offset").asLong(), one.path("metadata").asString(), field.equals(STARTS),
               one.path("newest_offset").asLong(one.path("offset").asLong())));
         }
       }
-      positions.put(group.path("group").asText(), found);
+      positions.put(group.path("group").asString(), found);
     }
   }
 
@@ -66,7 +66,7 @@ final class StoredGroups {
   static JsonNode read(ClusterClient client) {
     ArrayNode all = Json.array();
     for (JsonNode listed : new Groups(client).list()) {
-      String name = listed.path("consumer_group_id").asText();
+      String name = listed.path("consumer_group_id").asString();
       add(all, name, positions(client, name));
     }
     return all;
@@ -75,7 +75,7 @@ final class StoredGroups {
   /** Converts the groups of a {@link BackupPoint} to the format of {@code cluster.json}. */
   static JsonNode of(JsonNode groups) {
     ArrayNode all = Json.array();
-    groups.forEach(group -> add(all, group.path("group").asText(), positions(group)));
+    groups.forEach(group -> add(all, group.path("group").asString(), positions(group)));
     return all;
   }
 
@@ -102,8 +102,8 @@ final class StoredGroups {
 
   private static List<Position> positions(JsonNode group) {
     return group.path("offsets").valueStream()
-        .map(one -> new Position(new Partition(one.path("topic_name").asText(), one.path("partition_id").asInt()),
-            one.path("offset").asLong(), one.path("commit_metadata").asText(""), one.path("is_start").asBoolean()))
+        .map(one -> new Position(new Partition(one.path("topic_name").asString(), one.path("partition_id").asInt()),
+            one.path("offset").asLong(), one.path("commit_metadata").asString(""), one.path("is_start").asBoolean()))
         .toList();
   }
 
@@ -119,7 +119,7 @@ final class StoredGroups {
   /** Omits each offset in the given topics that the cluster has, so that a repeated restore rewinds no consumer. */
   void omitExisting(ClusterClient client, Set<String> topics, Consumer<String> notices) {
     for (JsonNode listed : new Groups(client).list()) {
-      String group = listed.path("consumer_group_id").asText();
+      String group = listed.path("consumer_group_id").asString();
       List<Position> stored = positions.get(group);
       for (Position existing : stored == null ? List.<Position>of() : positions(client, group)) {
         if (topics.contains(existing.partition().topic())

@@ -1,7 +1,5 @@
 package io.ottla.cli.backup;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.ottla.cli.client.QueueAddress;
 import io.ottla.cli.client.QueueClient.Kind;
 import io.ottla.cli.terminal.Console;
@@ -11,6 +9,8 @@ import java.util.List;
 import java.util.Map;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.node.ObjectNode;
 
 /**
  * A queue or a subscription in a backup's {@code cluster.json}.
@@ -42,9 +42,9 @@ record StoredQueue(Kind kind, String name, String topic, boolean sharesName, Obj
   /** @param descriptions a list from the REST API, or from {@code cluster.json} */
   static List<StoredQueue> of(Kind kind, JsonNode descriptions) {
     Map<String, Long> uses = descriptions.valueStream()
-        .collect(Collectors.groupingBy(one -> one.path("name").asText(), Collectors.counting()));
+        .collect(Collectors.groupingBy(one -> one.path("name").asString(), Collectors.counting()));
     return descriptions.valueStream().map(description -> {
-      String name = description.path("name").asText();
+      String name = description.path("name").asString();
       ObjectNode ownership = Json.object();
       Stream.of("owner", "blocked_reason").filter(description::hasNonNull)
           .forEach(field -> ownership.set(field, description.get(field)));
@@ -52,10 +52,10 @@ record StoredQueue(Kind kind, String name, String topic, boolean sharesName, Obj
       if (description.has(HOLDS_RETENTION)) {
         settings.set(HOLDS_RETENTION, description.get(HOLDS_RETENTION));
       }
-      return new StoredQueue(kind, name, description.path("topic").asText(),
+      return new StoredQueue(kind, name, description.path("topic").asString(),
           uses.getOrDefault(name, 0L) > 1, settings,
-          description.path(PAUSED).asBoolean() ? PAUSED : description.path("state").asText(),
-          description.path(HEADER_NAMES).valueStream().map(JsonNode::asText).toList(),
+          description.path(PAUSED).asBoolean() ? PAUSED : description.path("state").asString(),
+          description.path(HEADER_NAMES).valueStream().map(JsonNode::asString).toList(),
           offsets(description.path("positions")), new StoredCheckpoint(description.path(CHECKPOINT)), ownership);
     }).toList();
   }
@@ -83,7 +83,7 @@ record StoredQueue(Kind kind, String name, String topic, boolean sharesName, Obj
 
   /** Returns the name of the dead-letter topic, or an empty string. */
   String deadLetterTopic() {
-    return settings.path("dead_letter_topic").asText("");
+    return settings.path("dead_letter_topic").asString("");
   }
 
   /** Returns whether a topic is the queue's topic or its dead-letter topic. */

@@ -1,7 +1,5 @@
 package io.ottla.cli.backup;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.ottla.cli.client.ClusterClient;
 import io.ottla.cli.client.Registry;
 import io.ottla.cli.schemas.RegistryCopy;
@@ -16,6 +14,8 @@ import java.util.List;
 import java.util.Set;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.node.ObjectNode;
 
 /** The schema registry in a backup. A restore checks it before any change, and imports it before the topics. */
 final class StoredRegistry {
@@ -97,7 +97,7 @@ final class StoredRegistry {
     }
     try {
       RegistryImport pending = new RegistryImport(registry, wanted, RegistryImport.Purpose.RESTORE, console::printErr);
-      boolean reused = directory != null && !cluster.path("cluster_id").asText().equals(client.clusterId())
+      boolean reused = directory != null && !cluster.path("cluster_id").asString().equals(client.clusterId())
           && reportReusedIds(console, directory, typed, all, pending.target());
       DefaultMessages defaultMessages = new DefaultMessages(console, client, cluster, wanted, pending.target());
       return new StoredRegistry(console, new Pending(pending, defaultMessages),
@@ -133,7 +133,7 @@ final class StoredRegistry {
   }
 
   private static String name(JsonNode topic) {
-    return topic.path("name").asText();
+    return topic.path("name").asString();
   }
 
   /** Imports the missing schemas. Fails unless all are imported, because a record is useless without its schema. */

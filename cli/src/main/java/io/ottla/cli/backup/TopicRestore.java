@@ -1,6 +1,5 @@
 package io.ottla.cli.backup;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import io.ottla.cli.client.ClusterClient;
 import io.ottla.cli.client.Maintenance;
 import io.ottla.cli.client.Maintenance.Changes;
@@ -27,6 +26,7 @@ import java.util.Map;
 import java.util.OptionalInt;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
+import tools.jackson.databind.JsonNode;
 
 /** Restores one topic at a time: creates it, and then loads and counts its records. */
 final class TopicRestore {
@@ -75,7 +75,7 @@ final class TopicRestore {
    */
   void restore(BackupDirectory directory, JsonNode topic, TopicContents contents, boolean paused)
       throws IOException, InterruptedException {
-    String name = topic.path("name").asText();
+    String name = topic.path("name").asString();
     console.printErr("restoring " + name);
     RestoredSettings settings = settings(topic, console::printErr);
     topics.create(new NewTopic(name, OptionalInt.of(contents.partitionCount()), OptionalInt.of(factor(topic)),
@@ -129,7 +129,7 @@ final class TopicRestore {
 
   /** Enables the retention and compaction of a paused topic. */
   void resume(JsonNode topic, RestoredTopic contents) {
-    String name = topic.path("name").asText();
+    String name = topic.path("name").asString();
     JsonNode described = maintenance.configs(name);
     RestoredSettings settings = settings(topic, _ -> {}); // the run that created the topic has reported these
     settings.keepInheritedValues(sourceDefaults, described);

@@ -1,8 +1,5 @@
 package io.ottla.cli.bench;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.node.ArrayNode;
-import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.ottla.cli.terminal.CommandFailure;
 import io.ottla.cli.terminal.ExitCode;
 import io.ottla.cli.terminal.Json;
@@ -19,6 +16,9 @@ import java.util.function.Consumer;
 import java.util.function.ToDoubleFunction;
 import org.HdrHistogram.Histogram;
 import org.jspecify.annotations.Nullable;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.node.ArrayNode;
+import tools.jackson.databind.node.ObjectNode;
 
 /**
  * The results of a benchmark run, which can be printed as Markdown tables or written as JSON.
@@ -77,7 +77,7 @@ public record BenchReport(String subject, Map<String, String> setting, Sequenced
     lines.add(
         "| work | at once | records/s | min | max | requests/s | p50 ms | p99 ms |"
             + (hasRejections ? " refused/s |" : "")
-            + (other == null ? "" : " " + other.path("subject").asText() + ", records/s | times as fast |"));
+            + (other == null ? "" : " " + other.path("subject").asString() + ", records/s | times as fast |"));
     lines.add("|---|---|---|---|---|---|---|---|" + (hasRejections ? "---|" : "") + (other == null ? "" : "---|---|"));
     rows.forEach((work, repetitions) -> {
       Spread records = Spread.of(repetitions, Measured::recordsPerSecond);
@@ -99,7 +99,7 @@ public record BenchReport(String subject, Map<String, String> setting, Sequenced
 
   private static double median(JsonNode report, Work work) {
     for (JsonNode row : report.path("rows")) {
-      if (row.path("work").asText().equals(work.name()) && row.path("connections").asInt() == work.clients())
+      if (row.path("work").asString().equals(work.name()) && row.path("connections").asInt() == work.clients())
         return row.path("records_per_s").path("median").asDouble();
     }
     return 0;

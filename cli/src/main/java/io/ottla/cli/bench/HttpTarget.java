@@ -95,10 +95,10 @@ public final class HttpTarget implements BenchTarget, AutoCloseable {
     Reply clusters = client.read("/v3/clusters", ClusterClient.JSON);
     if (!clusters.ok())
       return Optional.empty();
-    String cluster = clusters.json().path("data").path(0).path("cluster_id").asText();
+    String cluster = clusters.json().path("data").path(0).path("cluster_id").asString();
     Reply config = client.read("/v3/clusters/" + ClusterClient.segment(cluster) + "/broker-configs/durability",
         ClusterClient.JSON);
-    return config.ok() ? Optional.of(config.json().path("value").asText()) : Optional.empty();
+    return config.ok() ? Optional.of(config.json().path("value").asString()) : Optional.empty();
   }
 
   @Override

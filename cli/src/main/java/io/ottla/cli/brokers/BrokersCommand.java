@@ -1,7 +1,5 @@
 package io.ottla.cli.brokers;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.ottla.cli.client.ClusterClient;
 import io.ottla.cli.client.Maintenance;
 import io.ottla.cli.client.Maintenance.Partition;
@@ -30,6 +28,8 @@ import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.node.ObjectNode;
 
 @Command(name = "brokers",
     description = "List brokers, check whether a restart is safe, and decommission brokers.",
@@ -55,12 +55,12 @@ public final class BrokersCommand extends CommandGroup {
       }
       Table table = new Table("ID", "ADDRESS", "RACK", "STATE", "LEADERS", "REPLICAS");
       for (JsonNode broker : brokers) {
-        String state = broker.path("state").asText().toLowerCase(Locale.ROOT).replace('_', ' ');
-        String leaving = broker.path("decommission").asText("").toLowerCase(Locale.ROOT);
+        String state = broker.path("state").asString().toLowerCase(Locale.ROOT).replace('_', ' ');
+        String leaving = broker.path("decommission").asString("").toLowerCase(Locale.ROOT);
         table.row(broker.path("broker_id").asInt(),
-            broker.path("host").asText("?") + ":" + broker.path("port").asText("?"),
-            broker.path("rack").asText("-").replace("null", "-"),
-            state + (broker.path("decommission").isTextual() ? ", " + leaving : ""), broker.path("leaders").asInt(),
+            broker.path("host").asString("?") + ":" + broker.path("port").asString("?"),
+            broker.path("rack").asString("-").replace("null", "-"),
+            state + (broker.path("decommission").isString() ? ", " + leaving : ""), broker.path("leaders").asInt(),
             broker.path("replicas").asInt());
       }
       table.printTo(console());
@@ -75,7 +75,7 @@ public final class BrokersCommand extends CommandGroup {
       if (!brokers.ok())
         return;
       brokers.json().findValues("kafka_listeners").stream().flatMap(JsonNode::propertyStream)
-          .collect(Collectors.toMap(Map.Entry::getKey, one -> one.getValue().asText(), (a, b) -> a + "," + b,
+          .collect(Collectors.toMap(Map.Entry::getKey, one -> one.getValue().asString(), (a, b) -> a + "," + b,
               TreeMap::new))
           .forEach((name, servers) -> console().print("\nlistener " + name + ": bootstrap.servers=" + servers));
     }
@@ -155,7 +155,7 @@ public final class BrokersCommand extends CommandGroup {
     private void print(boolean safe, Optional<JsonNode> broker, @Nullable Quorum quorum) {
       Console console = console();
       console.print("node " + node + (safe ? " can be restarted" : " must not be restarted now"));
-      broker.map(found -> found.path("degraded").textValue()).ifPresent(console::printErr);
+      broker.map(found -> found.path("degraded").stringValue(null)).ifPresent(console::printErr);
       if (quorum != null && quorum.others() < quorum.needed()) {
         console.print("the quorum would stop: " + quorum.others() + " of " + quorum.voters()
             + " voters would be left, and it needs " + quorum.needed());
@@ -165,7 +165,7 @@ public final class BrokersCommand extends CommandGroup {
         Table table = new Table("PARTITION", "WOULD LOSE", "IN SYNC", "NEEDS", "WAITING HELPS");
         for (JsonNode cost : costs) {
           table.row(Partition.of(cost),
-              cost.path("loss").asText().equals("LEADER") ? "its leader" : "acks=all",
+              cost.path("loss").asString().equals("LEADER") ? "its leader" : "acks=all",
               cost.path("replicas_in_sync").asInt(), cost.path("min_isr").asInt(),
               cost.path("is_avoidable").asBoolean() ? "yes" : "no");
         }
@@ -210,7 +210,7 @@ public final class BrokersCommand extends CommandGroup {
       JsonNode initialState = maintenance.decommission(broker);
       Optional<JsonNode> state =
           wait ? drained(maintenance, initialState.path("replicas_left").asInt()) : Optional.of(initialState);
-      report(state, state.map(one -> one.path("message").asText())
+      report(state, state.map(one -> one.path("message").asString())
           .orElse("broker " + broker + " is not part of the cluster any more"));
       return ExitCode.OK;
     }
@@ -230,7 +230,7 @@ public final class BrokersCommand extends CommandGroup {
           + CopyProgress.of(List.of(state)).map(copy -> "; " + copy.text()).orElse("")
           + (blocked.isMissingNode() ? CopyProgress.stalledReason(state).map(reason -> "; " + reason).orElse("")
               : "; " + Partition.of(blocked) + " is blocked: "
-                  + blocked.path("reason").asText());
+                  + blocked.path("reason").asString());
     }
 
     private void report(Optional<JsonNode> state, String text) {
@@ -246,7 +246,7 @@ public final class BrokersCommand extends CommandGroup {
           .ifPresent(console::printErr);
       state.ifPresent(one -> one.path("blocked")
           .forEach(
-              blocked -> console.printErr(Partition.of(blocked) + " is blocked: " + blocked.path("reason").asText())));
+              blocked -> console.printErr(Partition.of(blocked) + " is blocked: " + blocked.path("reason").asString())));
     }
   }
 

@@ -1,6 +1,5 @@
 package io.ottla.cli.brokers;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import io.ottla.cli.client.ClusterClient;
 import io.ottla.cli.command.ClientCommand;
 import io.ottla.cli.terminal.ByteSizes;
@@ -10,6 +9,7 @@ import io.ottla.cli.terminal.Table;
 import java.util.Locale;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
+import tools.jackson.databind.JsonNode;
 
 @Command(name = "clients", description = "List the busiest clients of the last minute.",
     footer = {"", "Examples:", "  ottla clients", "  ottla clients --sort requests --limit 5 --json", "",
@@ -35,7 +35,7 @@ public final class ClientsCommand extends ClientCommand {
       Table table = new Table("USER", "ADDRESS", "PROTOCOL", "REQUESTS", "IN", "OUT", "CLIENT");
       for (JsonNode one : response.path("clients")) {
         table.row(visible(one.path("user")), visible(one.path("address")),
-            one.path("protocol").asText().toLowerCase(Locale.ROOT), one.path("requests").asLong(),
+            one.path("protocol").asString().toLowerCase(Locale.ROOT), one.path("requests").asLong(),
             ByteSizes.format(one.path("bytes_in").asLong()), ByteSizes.format(one.path("bytes_out").asLong()),
             one.hasNonNull("client_id") ? visible(one.path("client_id")) : "(other ids)");
       }
@@ -50,6 +50,6 @@ public final class ClientsCommand extends ClientCommand {
 
   /** Replaces the characters that could control a terminal or reorder its text. */
   private static String visible(JsonNode text) {
-    return text.asText().isEmpty() ? "-" : text.asText().replaceAll("[\\p{C}\\p{Zl}\\p{Zp}]", "?");
+    return text.asString().isEmpty() ? "-" : text.asString().replaceAll("[\\p{C}\\p{Zl}\\p{Zp}]", "?");
   }
 }

@@ -1,15 +1,5 @@
 package io.ottla.cli.client;
 
-import com.fasterxml.jackson.core.JsonFactory;
-import com.fasterxml.jackson.core.JsonParseException;
-import com.fasterxml.jackson.core.JsonParser;
-import com.fasterxml.jackson.core.JsonToken;
-import com.fasterxml.jackson.core.StreamReadFeature;
-import com.fasterxml.jackson.databind.DeserializationFeature;
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.ObjectReader;
-import com.fasterxml.jackson.databind.node.ArrayNode;
-import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.ottla.cli.terminal.CommandFailure;
 import io.ottla.cli.terminal.ExitCode;
 import io.ottla.cli.terminal.Json;
@@ -22,6 +12,17 @@ import java.util.Base64;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.regex.Pattern;
+import tools.jackson.core.JsonParser;
+import tools.jackson.core.JsonToken;
+import tools.jackson.core.ObjectReadContext;
+import tools.jackson.core.StreamReadFeature;
+import tools.jackson.core.exc.StreamReadException;
+import tools.jackson.core.json.JsonFactory;
+import tools.jackson.databind.DeserializationFeature;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.ObjectReader;
+import tools.jackson.databind.node.ArrayNode;
+import tools.jackson.databind.node.ObjectNode;
 
 /**
  * Converts records from the REST API's auto format, in which brokers decode typed topics, to the layout of the binary
@@ -32,7 +33,7 @@ public final class AutoFormat {
   /** A page adds two levels around a value. A stored value may repeat a member's name. */
   private static final JsonFactory PARSERS = JsonLimits.parsers(2).rebuild()
       .disable(StreamReadFeature.STRICT_DUPLICATE_DETECTION).disable(JsonFactory.Feature.FAIL_ON_SYMBOL_HASH_OVERFLOW)
-      .disable(JsonFactory.Feature.INTERN_FIELD_NAMES).build();
+      .disable(JsonFactory.Feature.INTERN_PROPERTY_NAMES).build();
   private static final Pattern ESCAPED_LINE_BREAK = Pattern.compile("\\\\u(0085|2028|2029)");
   private static final ObjectReader TREES =
       Json.mapper().reader().without(DeserializationFeature.FAIL_ON_TRAILING_TOKENS);
@@ -43,7 +44,7 @@ public final class AutoFormat {
   /** Converts the array of records in a response. Throws a {@link CommandFailure} if the body is anything else. */
   public static JsonNode records(Reply page) {
     ArrayNode records = Json.array();
-    try (JsonParser json = PARSERS.createParser(page.body())) {
+    try (JsonParser json = PARSERS.createParser(ObjectReadContext.empty(), page.body())) {
       expect(json, json.nextToken(), JsonToken.START_ARRAY);
       while (json.nextToken() != JsonToken.END_ARRAY) {
         records.add(record(json, page.body()));
@@ -57,7 +58,7 @@ public final class AutoFormat {
 
   /** Converts one line of a live tail. A control event is returned unchanged. */
   public static JsonNode event(byte[] line) throws IOException {
-    try (JsonParser json = PARSERS.createParser(line)) {
+    try (JsonParser json = PARSERS.createParser(ObjectReadContext.empty(), line)) {
       json.nextToken();
       return withUnescapedKey(record(json, line));
     }
@@ -66,7 +67,7 @@ public final class AutoFormat {
   /** Restores a JSON string key in which the tail has escaped a Unicode line break, so that it keeps its partition. */
   private static JsonNode withUnescapedKey(ObjectNode record) throws IOException {
     if (record.hasNonNull("key") && !record.has("key_encoding")) {
-      byte[] json = Base64.getDecoder().decode(record.path("key").asText());
+      byte[] json = Base64.getDecoder().decode(record.path("key").asString());
       if (json[0] == '"' && ESCAPED_LINE_BREAK.matcher(new String(json, StandardCharsets.UTF_8)).find()) {
         record.put("key", Base64.getEncoder().encodeToString(JsonKey.of(json)));
       }
@@ -77,7 +78,7 @@ public final class AutoFormat {
   /** Restores the stored key in a converted record of a topic with text keys, and returns the record. */
   public static JsonNode withTextKey(JsonNode record) {
     if (record instanceof ObjectNode fields && record.hasNonNull("key") && !record.has("key_encoding")) {
-      byte[] json = Base64.getDecoder().decode(record.path("key").asText());
+      byte[] json = Base64.getDecoder().decode(record.path("key").asString());
       byte[] text = JsonKey.text(json, 0, json.length);
       fields.put("key", Base64.getEncoder().encodeToString(text == null ? json : text));
     }
@@ -93,7 +94,7 @@ public final class AutoFormat {
     expect(json, json.currentToken(), JsonToken.START_OBJECT);
     ObjectNode record = Json.object();
     Map<String, byte[]> parts = new HashMap<>();
-    for (String name = json.nextFieldName(); name != null; name = json.nextFieldName()) {
+    for (String name = json.nextName(); name != null; name = json.nextName()) {
       json.nextToken();
       if (name.equals("key") || name.equals("value")) {
         int from = (int) json.currentTokenLocation().getByteOffset();
@@ -117,16 +118,16 @@ public final class AutoFormat {
       record.putNull(part);
       return;
     }
-    record.put(part, switch (record.path(part + "_encoding").asText()) {
-      case "base64" -> Json.parse(json).asText();
-      case "text" -> base64.encodeToString(Json.parse(json).asText().getBytes(StandardCharsets.UTF_8));
+    record.put(part, switch (record.path(part + "_encoding").asString()) {
+      case "base64" -> Json.parse(json).asString();
+      case "text" -> base64.encodeToString(Json.parse(json).asString().getBytes(StandardCharsets.UTF_8));
       default -> base64.encodeToString(json);
     });
   }
 
   private static void expect(JsonParser json, JsonToken found, JsonToken expected) throws IOException {
     if (found != expected) {
-      throw new JsonParseException(json, "expected " + expected + ", but found " + found);
+      throw new StreamReadException(json, "expected " + expected + ", but found " + found);
     }
   }
 }

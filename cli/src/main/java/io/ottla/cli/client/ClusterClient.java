@@ -1,6 +1,5 @@
 package io.ottla.cli.client;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import io.ottla.cli.client.HttpTransport.Call;
 import io.ottla.cli.client.HttpTransport.Result;
 import io.ottla.cli.security.ClientCredentials;
@@ -24,6 +23,7 @@ import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
+import tools.jackson.databind.JsonNode;
 
 /**
  * A REST client with failover across a list of brokers. Any broker can serve any request, so the client uses the first
@@ -84,7 +84,7 @@ public final class ClusterClient {
   /** Discovers the cluster's other brokers and adds those that are currently reachable as fallback servers. */
   public void discoverBrokers() throws InterruptedException {
     for (JsonNode broker : get(cluster() + "/brokers").path("data")) {
-      String host = broker.path("host").asText();
+      String host = broker.path("host").asString();
       URI url = URI.create(servers.getFirst().getScheme() + "://" + (host.contains(":") ? "[" + host + "]" : host) + ":"
           + broker.path("port").asInt());
       if (url.getHost() != null && !servers.contains(url) && isInCluster(url)) {
@@ -121,7 +121,7 @@ public final class ClusterClient {
   public String cluster() {
     String path = clusterPath;
     if (path == null) {
-      path = CLUSTERS + "/" + segment(get(CLUSTERS).path("data").path(0).path("cluster_id").asText());
+      path = CLUSTERS + "/" + segment(get(CLUSTERS).path("data").path(0).path("cluster_id").asString());
       clusterPath = path;
     }
     return path;

@@ -1,8 +1,5 @@
 package io.ottla.cli.client;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.node.ArrayNode;
-import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.ottla.cli.terminal.CommandFailure;
 import io.ottla.cli.terminal.ExitCode;
 import io.ottla.cli.terminal.Json;
@@ -15,6 +12,9 @@ import java.util.Map;
 import java.util.Map.Entry;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.node.ArrayNode;
+import tools.jackson.databind.node.ObjectNode;
 
 /**
  * A client for the users, API keys, ACLs and quotas that the controllers store, including the hashes of passwords and
@@ -44,7 +44,7 @@ public final class Credentials {
   /** Returns all users, API keys, ACLs and quotas. Fails if the controllers belong to a cluster with a different id. */
   public JsonNode read(String clusterId) throws InterruptedException {
     JsonNode response = read();
-    String controllersClusterId = response.path("clusterId").asText();
+    String controllersClusterId = response.path("clusterId").asString();
     if (!controllersClusterId.equals(clusterId)) {
       throw new CommandFailure(ExitCode.CONFLICT,
           "the controllers belong to cluster " + controllersClusterId + ", but the brokers belong to "
@@ -132,7 +132,7 @@ public final class Credentials {
     String verifier = verifier(password);
     JsonNode known = read().path("security");
     ObjectNode request = emptyRequest();
-    boolean exists = known.path("users").findValuesAsText("name").contains(user);
+    boolean exists = known.path("users").findValuesAsString("name").contains(user);
     list(request, "users").addObject().put("name", user).put("action", exists ? "UPDATE" : "CREATE")
         .put("verifier", verifier).put("enabled", true);
     String principal = "User:" + user;
@@ -140,16 +140,16 @@ public final class Credentials {
         .put("principal", principal).put("host", "*").put("operation", "ALL").put("permission", "ALLOW");
     List<JsonNode> removed = new ArrayList<>();
     for (JsonNode key : known.path("newKeys")) {
-      if (key.path("user").asText().equals(user)) {
+      if (key.path("user").asString().equals(user)) {
         list(request, "removedKeys").add(key.path("id"));
         removed.add(Json.object().set("key", key.path("id")));
       }
     }
     for (JsonNode acl : known.path("newAcls")) {
-      if (acl.path("type").asText().equals("CLUSTER") && acl.path("permission").asText().equals("DENY")
-          && List.of("ALL", "ALTER").contains(acl.path("operation").asText())
-          && (acl.path("principal").asText().equals(principal)
-              || (acl.path("principal").asText().equals("User:*") && acl.path("host").asText().equals("*")))) {
+      if (acl.path("type").asString().equals("CLUSTER") && acl.path("permission").asString().equals("DENY")
+          && List.of("ALL", "ALTER").contains(acl.path("operation").asString())
+          && (acl.path("principal").asString().equals(principal)
+              || (acl.path("principal").asString().equals("User:*") && acl.path("host").asString().equals("*")))) {
         list(request, "removedAcls").add(acl);
         removed.add(acl);
       }

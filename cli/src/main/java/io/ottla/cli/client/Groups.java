@@ -1,8 +1,5 @@
 package io.ottla.cli.client;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.node.ArrayNode;
-import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.ottla.cli.client.Maintenance.Partition;
 import io.ottla.cli.terminal.CommandFailure;
 import io.ottla.cli.terminal.ExitCode;
@@ -12,6 +9,9 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.node.ArrayNode;
+import tools.jackson.databind.node.ObjectNode;
 
 /** A client for the consumer group operations of the REST API. */
 public final class Groups {
@@ -53,7 +53,7 @@ public final class Groups {
   public Map<Partition, Long> offsets(String group) {
     Map<Partition, Long> offsets = new LinkedHashMap<>();
     client.get(offsetsPath(group)).path("offsets").forEach(one -> offsets
-        .put(new Partition(one.path("topic").asText(), one.path("partition").asInt()), one.path("offset").asLong()));
+        .put(new Partition(one.path("topic").asString(), one.path("partition").asInt()), one.path("offset").asLong()));
     return offsets;
   }
 
@@ -64,7 +64,7 @@ public final class Groups {
   public List<String> startedTopics(String group) {
     return found(client.read(path(group) + "/offsets", ClusterClient.JSON)).stream()
         .flatMap(reply -> reply.path("offsets").valueStream()).filter(one -> one.path("is_start").asBoolean())
-        .map(one -> one.path("topic_name").asText()).distinct().toList();
+        .map(one -> one.path("topic_name").asString()).distinct().toList();
   }
 
   /** Overwrites the group's committed offsets. Fails while the group has active members. */

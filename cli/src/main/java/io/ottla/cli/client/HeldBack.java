@@ -1,10 +1,10 @@
 package io.ottla.cli.client;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.ottla.cli.terminal.Console;
 import java.util.List;
 import java.util.Optional;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.node.ObjectNode;
 
 /**
  * The offsets of a partition that an open transaction keeps from the consumers of committed records. It names no
@@ -22,7 +22,7 @@ public record HeldBack(String topic, int partition, long from, long to) {
 
   /** Reads an entry of {@link Groups#lags}. */
   public static Optional<HeldBack> ofLag(JsonNode lag) {
-    return of(lag.path("topic_name").asText(), lag.path("partition_id").asInt(), lag.path("log_end_offset").asLong(),
+    return of(lag.path("topic_name").asString(), lag.path("partition_id").asInt(), lag.path("log_end_offset").asLong(),
         lag.path("high_watermark").asLong());
   }
 

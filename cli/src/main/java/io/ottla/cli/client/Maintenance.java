@@ -1,8 +1,5 @@
 package io.ottla.cli.client;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.node.ArrayNode;
-import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.ottla.cli.terminal.CommandFailure;
 import io.ottla.cli.terminal.ExitCode;
 import io.ottla.cli.terminal.Json;
@@ -11,6 +8,9 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.node.ArrayNode;
+import tools.jackson.databind.node.ObjectNode;
 
 /** A client for the REST API's administrative operations on topics, partitions and brokers. */
 public final class Maintenance {
@@ -23,7 +23,7 @@ public final class Maintenance {
   public record Partition(String topic, int number) {
     /** Returns the partition that an element of a v3 response refers to. */
     public static Partition of(JsonNode element) {
-      return new Partition(element.path("topic_name").asText(), element.path("partition_id").asInt());
+      return new Partition(element.path("topic_name").asString(), element.path("partition_id").asInt());
     }
 
     /** Parses {@code topic:number}. */
@@ -173,8 +173,8 @@ public final class Maintenance {
   /** Returns a sentence if the broker is degraded, and one for each of its full log directories. */
   public static List<String> warnings(int broker, JsonNode degradedReason, JsonNode fullLogDirs) {
     return Stream.concat(
-        Stream.ofNullable(degradedReason.textValue()).map(reason -> "broker " + broker + " is degraded: " + reason),
-        fullLogDirs.valueStream().map(path -> "broker " + broker + " has a full log directory: " + path.asText()))
+        Stream.ofNullable(degradedReason.stringValue(null)).map(reason -> "broker " + broker + " is degraded: " + reason),
+        fullLogDirs.valueStream().map(path -> "broker " + broker + " has a full log directory: " + path.asString()))
         .toList();
   }
 

@@ -1,12 +1,12 @@
 package io.ottla.cli.client;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import io.ottla.cli.terminal.CommandFailure;
 import io.ottla.cli.terminal.ExitCode;
 import io.ottla.cli.terminal.Shell;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.OptionalLong;
+import tools.jackson.databind.JsonNode;
 
 /** A client for the mirror routes of the REST API. */
 public final class Mirrors {
@@ -30,7 +30,7 @@ public final class Mirrors {
   }
 
   public static boolean hasState(JsonNode described, String state) {
-    return described.path("state").asText().equals(state);
+    return described.path("state").asString().equals(state);
   }
 
   /** Returns a command line for a hint, in backticks. */

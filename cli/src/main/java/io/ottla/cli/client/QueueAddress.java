@@ -1,11 +1,11 @@
 package io.ottla.cli.client;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import io.ottla.cli.client.QueueClient.Kind;
 import io.ottla.cli.terminal.CommandFailure;
 import io.ottla.cli.terminal.ExitCode;
 import io.ottla.cli.terminal.Shell;
 import org.jspecify.annotations.Nullable;
+import tools.jackson.databind.JsonNode;
 
 /**
  * Identifies a queue or a subscription in the REST API.

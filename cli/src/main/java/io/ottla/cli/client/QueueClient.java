@@ -1,13 +1,13 @@
 package io.ottla.cli.client;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.ottla.cli.terminal.CommandFailure;
 import io.ottla.cli.terminal.ExitCode;
 import io.ottla.cli.terminal.Json;
 import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.node.ObjectNode;
 
 /** A client that administers either queues or push subscriptions, which have the same REST endpoints. */
 public final class QueueClient {
@@ -43,7 +43,7 @@ public final class QueueClient {
           .forEach(name -> settings.set(name, description.get(name)));
       OPTIONAL_SETTINGS.stream().filter(description::hasNonNull)
           .forEach(name -> settings.set(name, description.get(name)));
-      return settings.path(ORDERING).asText().equals("none") ? settings.without(ORDERING) : settings;
+      return settings.path(ORDERING).asString().equals("none") ? settings.without(ORDERING) : settings;
     }
   }
 
@@ -86,7 +86,7 @@ public final class QueueClient {
   }
 
   private boolean sharesName(QueueAddress queue) {
-    return list().valueStream().filter(one -> one.path("name").asText().equals(queue.name())).count() > 1;
+    return list().valueStream().filter(one -> one.path("name").asString().equals(queue.name())).count() > 1;
   }
 
   /** Sends an action such as {@code seek}, and returns the response body, which may be empty. */

@@ -1,6 +1,5 @@
 package io.ottla.cli.client;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import io.ottla.cli.terminal.CommandFailure;
 import io.ottla.cli.terminal.ExitCode;
 import io.ottla.formats.Backoff;
@@ -8,6 +7,7 @@ import java.time.Duration;
 import java.util.Optional;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
+import tools.jackson.databind.JsonNode;
 
 /** A client for Confluent's Schema Registry API, as brokers and other registries serve it. Thread-safe. */
 public final class Registry {

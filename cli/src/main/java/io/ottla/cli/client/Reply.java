@@ -1,8 +1,7 @@
 package io.ottla.cli.client;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import io.ottla.cli.terminal.ExitCode;
 import io.ottla.cli.terminal.CommandFailure;
+import io.ottla.cli.terminal.ExitCode;
 import io.ottla.cli.terminal.Json;
 import java.io.IOException;
 import java.net.URI;
@@ -10,6 +9,7 @@ import java.net.http.HttpHeaders;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.Optional;
+import tools.jackson.databind.JsonNode;
 
 /** A complete HTTP response and the server that sent it. */
 public record Reply(URI server, int status, HttpHeaders headers, byte[] body) {
@@ -45,7 +45,7 @@ public record Reply(URI server, int status, HttpHeaders headers, byte[] body) {
 
   /** Returns the {@code message} of an error body, or a generic message if the body has none. */
   public String errorMessage() {
-    return errorBody().path("message").asText("HTTP status " + status);
+    return errorBody().path("message").asString("HTTP status " + status);
   }
 
   /**
@@ -53,7 +53,7 @@ public record Reply(URI server, int status, HttpHeaders headers, byte[] body) {
    * {@code refused}, {@code unknown}, or an empty string if the server does not report it.
    */
   public String outcome() {
-    return errorBody().path("outcome").asText();
+    return errorBody().path("outcome").asString();
   }
 
   /**

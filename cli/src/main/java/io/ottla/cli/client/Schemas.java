@@ -1,7 +1,7 @@
 package io.ottla.cli.client;
 
-import com.fasterxml.jackson.databind.util.RawValue;
 import java.util.Optional;
+import tools.jackson.databind.util.RawValue;
 
 /** A client for the JSON Schemas of topics. Documents stay text, so that their numbers keep every digit. */
 public final class Schemas {

@@ -1,8 +1,5 @@
 package io.ottla.cli.client;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.node.ArrayNode;
-import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.ottla.cli.terminal.CommandFailure;
 import io.ottla.cli.terminal.ExitCode;
 import io.ottla.cli.terminal.Json;
@@ -13,6 +10,9 @@ import java.util.List;
 import java.util.Map;
 import java.util.OptionalInt;
 import org.jspecify.annotations.Nullable;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.node.ArrayNode;
+import tools.jackson.databind.node.ObjectNode;
 
 /** A client for the topic operations of the REST API. */
 public final class Topics {
@@ -35,7 +35,7 @@ public final class Topics {
   public List<Summary> list() {
     List<Summary> topics = new ArrayList<>();
     for (JsonNode topic : client.get(topicsPath()).path("data")) {
-      topics.add(new Summary(topic.path("topic_name").asText(), topic.path("partitions_count").asInt(),
+      topics.add(new Summary(topic.path("topic_name").asString(), topic.path("partitions_count").asInt(),
           topic.path("replication_factor").asInt(), topic.path("is_internal").asBoolean()));
     }
     return topics;

@@ -1,8 +1,5 @@
 package io.ottla.cli.cluster;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.node.ArrayNode;
-import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.ottla.cli.client.ClusterClient;
 import io.ottla.cli.client.DivergedReplicas;
 import io.ottla.cli.client.HttpTransport;
@@ -25,6 +22,9 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.node.ArrayNode;
+import tools.jackson.databind.node.ObjectNode;
 
 /** The status of a cluster that was not started locally, as reported by its controllers and brokers. */
 final class RemoteStatus {
@@ -75,7 +75,7 @@ final class RemoteStatus {
 
   /** Adds a controller by the rules of {@link #isInService}. A broker does not disclose its internal address. */
   private void addReportedController(JsonNode node) {
-    String state = node.path("role").asText(node.path("state").asText("unreachable")).toLowerCase(Locale.ROOT);
+    String state = node.path("role").asString(node.path("state").asString("unreachable")).toLowerCase(Locale.ROOT);
     boolean observes =
         state.equals("observer") && !node.path("voter").asBoolean() && node.hasNonNull("last_contact_ms");
     nodes.add(new Node(node.path("node_id").asInt(), "controller", null, state,
@@ -86,7 +86,7 @@ final class RemoteStatus {
     Result result = transport.exchange(url, Call.get("/raft/v1/status", "application/json"), TIMEOUT);
     JsonNode report = result instanceof Result.Responded(var reply) && reply.ok() ? reply.json() : Json.object();
     nodes.add(new Node(report.path("nodeId").asInt(-1), "controller", url.getAuthority(),
-        report.path("role").asText(report.path("state").asText("unreachable")).toLowerCase(Locale.ROOT),
+        report.path("role").asString(report.path("state").asString("unreachable")).toLowerCase(Locale.ROOT),
         isInService(report)));
   }
 
@@ -96,7 +96,7 @@ final class RemoteStatus {
    * that vote.
    */
   static boolean isInService(JsonNode report) {
-    return switch (report.path("role").asText()) {
+    return switch (report.path("role").asString()) {
       case "LEADER", "FOLLOWER" -> true;
       case "OBSERVER" -> report.path("leader").isObject() && !report.path("voters").isEmpty()
           && report.path("voters").valueStream().noneMatch(voter -> voter.path("nodeId").equals(report.path("nodeId")));
@@ -105,9 +105,9 @@ final class RemoteStatus {
   }
 
   private void addBroker(JsonNode broker) {
-    String state = broker.path("state").asText().toLowerCase(Locale.ROOT).replace('_', ' ');
+    String state = broker.path("state").asString().toLowerCase(Locale.ROOT).replace('_', ' ');
     nodes.add(new Node(broker.path("broker_id").asInt(), "broker",
-        broker.path("host").asText("?") + ":" + broker.path("port").asText("?"),
+        broker.path("host").asString("?") + ":" + broker.path("port").asString("?"),
         state, state.equals("active")));
     warnings.addAll(Maintenance.warnings(broker));
     replicas += broker.path("replicas").asInt();

@@ -1,13 +1,13 @@
 package io.ottla.cli.cluster;
 
-import com.fasterxml.jackson.databind.node.ArrayNode;
-import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.ottla.cli.local.KafkaAccess;
 import io.ottla.cli.local.LocalCluster;
 import io.ottla.cli.local.NodeProbe.NodeStatus;
 import io.ottla.cli.local.NodeSpec;
 import io.ottla.cli.local.RunningSettings;
 import io.ottla.cli.terminal.Json;
+import tools.jackson.databind.node.ArrayNode;
+import tools.jackson.databind.node.ObjectNode;
 
 /** Builds the JSON output of {@code status --json}, {@code up --json} and {@code dev --json}. The format is stable. */
 final class StatusJson {

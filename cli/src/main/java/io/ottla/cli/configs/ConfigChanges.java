@@ -1,6 +1,5 @@
 package io.ottla.cli.configs;
 
-import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.ottla.cli.client.Maintenance;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
@@ -9,6 +8,7 @@ import java.util.Map;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import picocli.CommandLine.Option;
+import tools.jackson.databind.node.ObjectNode;
 
 /** The settings that a command sets and resets atomically. */
 public final class ConfigChanges {

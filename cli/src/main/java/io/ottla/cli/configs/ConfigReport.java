@@ -1,10 +1,10 @@
 package io.ottla.cli.configs;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import io.ottla.cli.terminal.Console;
 import io.ottla.cli.terminal.Json;
 import io.ottla.cli.terminal.Table;
 import java.util.function.Predicate;
+import tools.jackson.databind.JsonNode;
 
 /** Prints settings and their sources as a table or as JSON. */
 public final class ConfigReport {
@@ -18,14 +18,14 @@ public final class ConfigReport {
     Table table = new Table("SETTING", "VALUE", "FROM");
     var array = Json.array();
     for (JsonNode config : configs) {
-      String from = source(config.path("source").asText());
+      String from = source(config.path("source").asString());
       if (shown.test(from) || config.has("warning")) {
-        table.row(config.path("name").asText(), config.path("value").asText(), from);
-        var entry = array.addObject().put("name", config.path("name").asText())
-            .put("value", config.path("value").asText()).put("from", from);
+        table.row(config.path("name").asString(), config.path("value").asString(), from);
+        var entry = array.addObject().put("name", config.path("name").asString())
+            .put("value", config.path("value").asString()).put("from", from);
         if (config.has("warning")) {
           entry.set("warning", config.path("warning"));
-          console.printErr("warning: " + config.path("warning").asText());
+          console.printErr("warning: " + config.path("warning").asString());
         }
       }
     }

@@ -1,8 +1,8 @@
 package io.ottla.cli.consume;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import io.ottla.cli.client.AutoFormat;
 import org.jspecify.annotations.Nullable;
+import tools.jackson.databind.JsonNode;
 
 /** The result of a broker's attempt to decode a key or a value. */
 sealed interface Decoding {
@@ -15,8 +15,8 @@ sealed interface Decoding {
   /** Returns the result for the {@code key} or the {@code value}, or null if the broker made no attempt. */
   static @Nullable Decoding of(JsonNode record, String part) {
     if (AutoFormat.isDecoded(record, part))
-      return new Decoded(record.path(part + "_schema_id").asInt(), record.path(part + "_message").textValue());
+      return new Decoded(record.path(part + "_schema_id").asInt(), record.path(part + "_message").stringValue(null));
     JsonNode error = record.path(part + "_decode_error");
-    return error.isTextual() ? new Failed(error.asText()) : null;
+    return error.isString() ? new Failed(error.asString()) : null;
   }
 }

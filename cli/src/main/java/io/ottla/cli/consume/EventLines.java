@@ -1,6 +1,5 @@
 package io.ottla.cli.consume;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import io.ottla.cli.client.AutoFormat;
 import io.ottla.cli.client.ClusterClient;
 import io.ottla.cli.client.LineStream;
@@ -9,6 +8,7 @@ import io.ottla.cli.terminal.CommandFailure;
 import io.ottla.cli.terminal.ExitCode;
 import io.ottla.cli.terminal.Json;
 import java.io.IOException;
+import tools.jackson.databind.JsonNode;
 
 /** Parses the NDJSON of a tail or a search. */
 final class EventLines {

@@ -1,11 +1,5 @@
 package io.ottla.cli.consume;
 
-import com.fasterxml.jackson.core.JsonParser;
-import com.fasterxml.jackson.core.JsonToken;
-import com.fasterxml.jackson.databind.DeserializationFeature;
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.ObjectReader;
-import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.ottla.cli.client.Reply;
 import io.ottla.cli.terminal.CommandFailure;
 import io.ottla.cli.terminal.Json;
@@ -15,6 +9,12 @@ import java.util.ArrayList;
 import java.util.Base64;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
+import tools.jackson.core.JsonParser;
+import tools.jackson.core.JsonToken;
+import tools.jackson.databind.DeserializationFeature;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.ObjectReader;
+import tools.jackson.databind.node.ObjectNode;
 
 /**
  * A record in the REST API's binary format, with its key and value as bytes.
@@ -32,14 +32,14 @@ record FetchedRecord(String topic, int partition, long offset, @Nullable Long ti
 
   /** Converts an element of a page, or a record event of a live tail. */
   static FetchedRecord of(JsonNode json) {
-    return new FetchedRecord(json.path("topic").asText(), json.path("partition").asInt(),
+    return new FetchedRecord(json.path("topic").asString(), json.path("partition").asInt(),
         json.path("offset").asLong(), json.has("timestamp") ? json.path("timestamp").asLong() : null,
         decode(json.path("key")), decode(json.path("value")), compactHeaders(json.path("headers")),
         Decoding.of(json, "key"), Decoding.of(json, "value"));
   }
 
   private static byte @Nullable [] decode(JsonNode base64) {
-    return base64.isTextual() ? Base64.getDecoder().decode(base64.asText()) : null;
+    return base64.isString() ? Base64.getDecoder().decode(base64.asString()) : null;
   }
 
   /**
@@ -72,15 +72,15 @@ record FetchedRecord(String topic, int partition, long offset, @Nullable Long ti
     byte[] value = null;
     String headers = null;
     ObjectNode others = Json.object();
-    for (String name = json.nextFieldName(); name != null; name = json.nextFieldName()) {
+    for (String name = json.nextName(); name != null; name = json.nextName()) {
       boolean isText = json.nextToken() == JsonToken.VALUE_STRING;
       switch (name) {
-        case "topic" -> topic = json.getText();
+        case "topic" -> topic = json.getString();
         case "partition" -> partition = json.getIntValue();
         case "offset" -> offset = json.getLongValue();
         case "timestamp" -> timestamp = json.getValueAsLong();
-        case "key" -> key = isText ? Base64.getDecoder().decode(json.getText()) : null;
-        case "value" -> value = isText ? Base64.getDecoder().decode(json.getText()) : null;
+        case "key" -> key = isText ? Base64.getDecoder().decode(json.getString()) : null;
+        case "value" -> value = isText ? Base64.getDecoder().decode(json.getString()) : null;
         case "headers" -> headers = compactHeaders(MEMBERS.readTree(json));
         default -> others.set(name, MEMBERS.readTree(json));
       }

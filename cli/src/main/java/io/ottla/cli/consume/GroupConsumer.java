@@ -1,8 +1,5 @@
 package io.ottla.cli.consume;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.node.ArrayNode;
-import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.ottla.cli.client.ClusterClient;
 import io.ottla.cli.client.HttpTransport.Call;
 import io.ottla.cli.client.HttpTransport.Result;
@@ -20,6 +17,9 @@ import java.util.UUID;
 import java.util.function.Consumer;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.node.ArrayNode;
+import tools.jackson.databind.node.ObjectNode;
 
 /**
  * A client for one consumer instance in a consumer group. The instance's state is kept by the group coordinator, so
@@ -150,7 +150,7 @@ final class GroupConsumer {
   Set<Partition> assigned() throws InterruptedException {
     Set<Partition> assigned = new HashSet<>();
     get(instance + "/assignments").path("partitions")
-        .forEach(one -> assigned.add(new Partition(one.path("topic").asText(), one.path("partition").asInt())));
+        .forEach(one -> assigned.add(new Partition(one.path("topic").asString(), one.path("partition").asInt())));
     return assigned;
   }
 

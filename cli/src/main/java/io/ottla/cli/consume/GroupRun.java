@@ -1,6 +1,5 @@
 package io.ottla.cli.consume;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import io.ottla.cli.client.ClusterClient;
 import io.ottla.cli.client.Groups;
 import io.ottla.cli.client.HeldBack;
@@ -22,6 +21,7 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
+import tools.jackson.databind.JsonNode;
 
 /**
  * Runs {@code consume --group}. It prints each page of records and commits its offsets before it polls for the next
@@ -316,7 +316,7 @@ public final class GroupRun {
     List<HeldBack> heldBack = new ArrayList<>();
     Map<Partition, Long> committed = new HashMap<>();
     for (JsonNode one : consumer.committed()) {
-      committed.put(new Partition(one.path("topic").asText(), one.path("partition").asInt()),
+      committed.put(new Partition(one.path("topic").asString(), one.path("partition").asInt()),
           one.path("offset").asLong());
     }
     Topics topics = new Topics(client);

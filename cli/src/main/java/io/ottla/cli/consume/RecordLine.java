@@ -1,11 +1,11 @@
 package io.ottla.cli.consume;
 
-import com.fasterxml.jackson.core.io.JsonStringEncoder;
 import io.ottla.formats.json.StoredAs;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.util.Base64;
 import org.jspecify.annotations.Nullable;
+import tools.jackson.core.io.JsonStringEncoder;
 
 /**
  * Formats a record as one line of JSON without loss of information. A key or value that is JSON is copied verbatim,

@@ -1,6 +1,5 @@
 package io.ottla.cli.consume;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import io.ottla.cli.client.ClusterClient;
 import io.ottla.cli.client.HttpTransport.Call;
 import io.ottla.cli.client.LineStream;
@@ -16,6 +15,7 @@ import java.util.List;
 import java.util.LongSummaryStatistics;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
+import tools.jackson.databind.JsonNode;
 
 /** Runs {@code search}. Each request continues at the last cursor, and at the next broker after a failure. */
 final class SearchRun {
@@ -77,7 +77,7 @@ final class SearchRun {
         for (byte[] line : lines) {
           JsonNode event = line.length == 0 ? Json.object() : EventLines.parse(stream, line, format);
           accept(event);
-          if (event.path("event").asText().equals("done"))
+          if (event.path("event").asString().equals("done"))
             return event;
         }
         if (!output.flush() || console.readerGone())
@@ -88,10 +88,10 @@ final class SearchRun {
   }
 
   private void accept(JsonNode event) {
-    if (event.path("event").asText().equals("hit")) {
+    if (event.path("event").asString().equals("hit")) {
       print(FetchedRecord.of(event));
-    } else if (!event.path("cursor").asText(cursor).equals(cursor)) {
-      cursor = event.path("cursor").asText();
+    } else if (!event.path("cursor").asString(cursor).equals(cursor)) {
+      cursor = event.path("cursor").asString();
       advancedNs = System.nanoTime();
       failuresInARow = 0;
     }

@@ -1,9 +1,9 @@
 package io.ottla.cli.consume;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.function.Consumer;
+import tools.jackson.databind.JsonNode;
 
 /**
  * An idempotent receiver for the events of a live tail. It keeps the last event id, at which the next connection
@@ -33,7 +33,7 @@ final class TailEvents {
   void accept(JsonNode event) {
     int partition = event.path("partition").asInt();
     long next = nextOffsets.getOrDefault(partition, 0L);
-    if (event.path("event").asText().equals("gap")) {
+    if (event.path("event").asString().equals("gap")) {
       long from = Math.max(next, event.path("from").asLong());
       long to = event.path("to").asLong();
       if (from < to) {
@@ -41,13 +41,13 @@ final class TailEvents {
             + " have been deleted; continuing at " + to);
         nextOffsets.put(partition, to);
       }
-    } else if (event.path("event").asText().equals("skipped")) {
+    } else if (event.path("event").asString().equals("skipped")) {
       notices.accept("partition " + partition + ": skipped " + event.path("count").asInt() + " of the records from "
-          + "offset " + event.path("offset").asLong() + ": " + event.path("message").asText());
+          + "offset " + event.path("offset").asLong() + ": " + event.path("message").asString());
     } else if (!event.has("event") && event.path("offset").asLong(-1) >= next) {
       records.accept(event);
       nextOffsets.put(partition, event.path("offset").asLong() + 1);
     }
-    lastId = event.path("id").asText(lastId);
+    lastId = event.path("id").asString(lastId);
   }
 }

@@ -1,8 +1,5 @@
 package io.ottla.cli.groups;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.node.ArrayNode;
-import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.ottla.cli.client.Groups;
 import io.ottla.cli.client.HeldBack;
 import io.ottla.cli.command.ClientCommand;
@@ -24,6 +21,9 @@ import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.node.ArrayNode;
+import tools.jackson.databind.node.ObjectNode;
 
 @Command(name = "groups", description = "Inspect consumer groups, reset their offsets, and delete them.",
     subcommands = {GroupsCommand.ListGroups.class, GroupsCommand.Describe.class, GroupsResetOffsetsCommand.class,
@@ -32,7 +32,7 @@ import picocli.CommandLine.Parameters;
         "To consume as a member of a group, use `ottla consume TOPIC --group GROUP`."})
 public final class GroupsCommand extends CommandGroup {
   private static String state(JsonNode group) {
-    return group.path("state").asText().toLowerCase(Locale.ROOT).replace('_', ' ');
+    return group.path("state").asString().toLowerCase(Locale.ROOT).replace('_', ' ');
   }
 
   /** Replaces the control characters in a name that a client has chosen, such as the client id in a member id. */
@@ -75,7 +75,7 @@ public final class GroupsCommand extends CommandGroup {
      * unknown values, so that the other groups are still listed.
      */
     private Optional<Row> row(Groups groups, JsonNode group) {
-      String name = group.path("consumer_group_id").asText();
+      String name = group.path("consumer_group_id").asString();
       String state = state(group);
       try {
         return groups.members(name).flatMap(
@@ -120,10 +120,10 @@ public final class GroupsCommand extends CommandGroup {
       ObjectNode described = Json.object().put("group", group).put("state", state(found));
       Lag.of(lags).addTo(described);
       ArrayNode names = described.putArray("members");
-      members.forEach(member -> names.add(member.path("consumer_id").asText()));
+      members.forEach(member -> names.add(member.path("consumer_id").asString()));
       ArrayNode partitions = described.putArray("partitions");
       for (JsonNode lag : lags) {
-        ObjectNode partition = partitions.addObject().put("topic", lag.path("topic_name").asText()).put("partition",
+        ObjectNode partition = partitions.addObject().put("topic", lag.path("topic_name").asString()).put("partition",
             lag.path("partition_id").asInt());
         partition.set("committed", lag.path("current_offset"));
         partition.set("end", lag.path("log_end_offset"));
@@ -135,7 +135,7 @@ public final class GroupsCommand extends CommandGroup {
     }
 
     private static String member(JsonNode lag) {
-      return lag.path("consumer_id").asText();
+      return lag.path("consumer_id").asString();
     }
 
     private void print(JsonNode found, JsonNode members, JsonNode lags) {
@@ -145,16 +145,16 @@ public final class GroupsCommand extends CommandGroup {
       if (!members.isEmpty()) {
         console.print("");
         Table table = new Table("MEMBER", "PARTITIONS");
-        members.forEach(member -> table.row(printable(member.path("consumer_id").asText()),
-            partitions(lags, member.path("consumer_id").asText())));
+        members.forEach(member -> table.row(printable(member.path("consumer_id").asString()),
+            partitions(lags, member.path("consumer_id").asString())));
         table.printTo(console);
       }
       if (!lags.isEmpty()) {
         console.print("");
         Table table = new Table("TOPIC", "PARTITION", "COMMITTED", "END", "LAG", "MEMBER");
-        lags.forEach(lag -> table.row(lag.path("topic_name").asText(), lag.path("partition_id").asInt(),
-            lag.path("current_offset").asText("none"), lag.path("log_end_offset").asText(UNKNOWN),
-            lag.path("lag").asText(UNKNOWN), member(lag).isEmpty() ? UNKNOWN : printable(member(lag))));
+        lags.forEach(lag -> table.row(lag.path("topic_name").asString(), lag.path("partition_id").asInt(),
+            lag.path("current_offset").asString("none"), lag.path("log_end_offset").asString(UNKNOWN),
+            lag.path("lag").asString(UNKNOWN), member(lag).isEmpty() ? UNKNOWN : printable(member(lag))));
         table.printTo(console);
       }
     }
@@ -163,8 +163,8 @@ public final class GroupsCommand extends CommandGroup {
       Map<String, List<String>> numbers = new TreeMap<>();
       lags.forEach(lag -> {
         if (member(lag).equals(member)) {
-          numbers.computeIfAbsent(lag.path("topic_name").asText(), topic -> new ArrayList<>())
-              .add(lag.path("partition_id").asText());
+          numbers.computeIfAbsent(lag.path("topic_name").asString(), topic -> new ArrayList<>())
+              .add(lag.path("partition_id").asString());
         }
       });
       List<String> topics = new ArrayList<>();

@@ -1,8 +1,5 @@
 package io.ottla.cli.groups;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.node.ArrayNode;
-import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.ottla.cli.client.ClusterClient;
 import io.ottla.cli.client.Groups;
 import io.ottla.cli.client.Maintenance.Partition;
@@ -25,6 +22,9 @@ import picocli.CommandLine.ArgGroup;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.node.ArrayNode;
+import tools.jackson.databind.node.ObjectNode;
 
 @Command(name = "reset-offsets",
     description = "Reset a consumer group's committed offsets. Without --execute, only show the changes.",
@@ -85,7 +85,7 @@ final class GroupsResetOffsetsCommand extends ClientCommand {
     }
     print(changes);
     if (!execute) {
-      boolean read = groups.find(group).filter(found -> !found.path("state").asText().equals("EMPTY")).isPresent();
+      boolean read = groups.find(group).filter(found -> !found.path("state").asString().equals("EMPTY")).isPresent();
       console().printErr("nothing was changed; add --execute to reset the offsets"
           + (read ? " after the members of " + group + " have stopped" : ""));
     }

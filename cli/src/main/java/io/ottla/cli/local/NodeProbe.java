@@ -1,6 +1,5 @@
 package io.ottla.cli.local;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import io.ottla.cli.client.DivergedReplicas;
 import io.ottla.cli.client.HttpTransport;
 import io.ottla.cli.client.HttpTransport.Call;
@@ -13,6 +12,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
+import tools.jackson.databind.JsonNode;
 
 /** Determines a node's state from its process and its readiness endpoint. */
 public final class NodeProbe {
@@ -49,7 +49,7 @@ public final class NodeProbe {
     }
     return Stream.concat(
         Maintenance.warnings(node.id(), details.path("degraded"), details.path("fullLogDirs")).stream(),
-        Stream.concat(Stream.ofNullable(details.path("addressProblem").textValue()),
+        Stream.concat(Stream.ofNullable(details.path("addressProblem").stringValue(null)),
             DivergedReplicas.warning(node.id(), details.path("divergedReplicas"))))
         .toList();
   }

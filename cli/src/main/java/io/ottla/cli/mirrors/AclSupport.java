@@ -1,11 +1,11 @@
 package io.ottla.cli.mirrors;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import java.net.InetAddress;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.regex.Pattern;
+import tools.jackson.databind.JsonNode;
 
 /**
  * Decides whether the REST API accepts an ACL of another cluster. These are the rules of the server's
@@ -36,14 +36,14 @@ final class AclSupport {
 
   /** Returns whether omitting an ACL could grant access. An unknown permission may be a denial. */
   static boolean mayDeny(JsonNode acl) {
-    return !acl.path("permission").asText().equals("ALLOW");
+    return !acl.path("permission").asString().equals("ALLOW");
   }
 
   /** Returns why this cluster cannot store an ACL, or nothing if it can. */
   static Optional<String> problem(JsonNode acl) {
-    String type = acl.path("resource_type").asText();
-    String operation = acl.path("operation").asText();
-    String pattern = acl.path("pattern_type").asText();
+    String type = acl.path("resource_type").asString();
+    String operation = acl.path("operation").asString();
+    String pattern = acl.path("pattern_type").asString();
     Set<String> operations = OPERATIONS.get(type);
     if (operations == null) {
       return Optional.of("the resource type is not supported");
@@ -54,13 +54,13 @@ final class AclSupport {
     if (!pattern.equals("LITERAL") && !pattern.equals("PREFIXED")) {
       return Optional.of("the pattern type is not supported");
     }
-    if (mayDeny(acl) && !acl.path("permission").asText().equals("DENY")) {
+    if (mayDeny(acl) && !acl.path("permission").asString().equals("DENY")) {
       return Optional.of("the permission is not supported");
     }
-    if (!isResource(type, acl.path("resource_name").asText(""), pattern.equals("LITERAL"))) {
+    if (!isResource(type, acl.path("resource_name").asString(""), pattern.equals("LITERAL"))) {
       return Optional.of("the name is not valid for this resource type and pattern type");
     }
-    return principalProblem(acl.path("principal").asText("")).or(() -> isHost(acl.path("host").asText(""))
+    return principalProblem(acl.path("principal").asString("")).or(() -> isHost(acl.path("host").asString(""))
         ? Optional.empty() : Optional.of("the host is neither * nor the IP address of a client"));
   }
 

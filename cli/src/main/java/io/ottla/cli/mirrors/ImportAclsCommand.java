@@ -2,9 +2,6 @@ package io.ottla.cli.mirrors;
 
 import static io.ottla.cli.mirrors.MirrorReport.text;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.node.ArrayNode;
-import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.ottla.cli.client.ClusterClient;
 import io.ottla.cli.client.Mirrors;
 import io.ottla.cli.terminal.CommandFailure;
@@ -18,6 +15,9 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.node.ArrayNode;
+import tools.jackson.databind.node.ObjectNode;
 
 @Command(name = "import-acls", description = "Atomically add the source's ACLs to this cluster.",
     footer = {"", "Examples:", "  ottla mirrors import-acls move --dry-run", "  ottla mirrors import-acls move", "",
@@ -61,7 +61,7 @@ final class ImportAclsCommand extends MirrorCommand {
       }
     }
     unsupported.forEach(acl -> console().printErr("unsupported ACL: "
-        + String.join(" ", cells(acl)) + ": " + acl.path("reason").asText()));
+        + String.join(" ", cells(acl)) + ": " + acl.path("reason").asString()));
     boolean blocked = unsupported.valueStream().anyMatch(AclSupport::mayDeny);
     if (blocked) {
       added.removeAll();
@@ -90,10 +90,10 @@ final class ImportAclsCommand extends MirrorCommand {
   /** An ACL that names a topic, a group or a prefix protects it on purpose, and has the same effect in the source. */
   private static void requireNoLockout(ArrayNode added, Set<ObjectNode> present) {
     Set<String> unaffected = Stream.concat(present.stream(), added.valueStream().filter(ImportAclsCommand::allowsAll))
-        .filter(ImportAclsCommand::coversType).map(acl -> acl.path("resource_type").asText())
+        .filter(ImportAclsCommand::coversType).map(acl -> acl.path("resource_type").asString())
         .collect(Collectors.toSet());
     List<String> closing = added.valueStream()
-        .filter(acl -> coversType(acl) && !unaffected.contains(acl.path("resource_type").asText()))
+        .filter(acl -> coversType(acl) && !unaffected.contains(acl.path("resource_type").asString()))
         .map(acl -> String.join(" ", cells(acl))).toList();
     if (!closing.isEmpty()) {
       throw new CommandFailure(ExitCode.CONFLICT, "no ACL was added: this cluster has allow.everyone.if.no.acl.found, "
@@ -105,12 +105,12 @@ final class ImportAclsCommand extends MirrorCommand {
   }
 
   private static boolean coversType(JsonNode acl) {
-    return acl.path("resource_name").asText().equals("*") || acl.path("resource_type").asText().equals("CLUSTER");
+    return acl.path("resource_name").asString().equals("*") || acl.path("resource_type").asString().equals("CLUSTER");
   }
 
   private static boolean allowsAll(JsonNode acl) {
-    return !AclSupport.mayDeny(acl) && acl.path("principal").asText().equals("User:*")
-        && acl.path("operation").asText().equals("ALL") && acl.path("host").asText().equals("*");
+    return !AclSupport.mayDeny(acl) && acl.path("principal").asString().equals("User:*")
+        && acl.path("operation").asString().equals("ALL") && acl.path("host").asString().equals("*");
   }
 
   private static ObjectNode fields(JsonNode acl) {

@@ -3,7 +3,6 @@ package io.ottla.cli.mirrors;
 import static io.ottla.cli.mirrors.MirrorReport.inState;
 import static io.ottla.cli.mirrors.MirrorReport.text;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import io.ottla.cli.client.Mirrors;
 import io.ottla.cli.terminal.CommandFailure;
 import io.ottla.cli.terminal.Console;
@@ -17,6 +16,7 @@ import java.util.OptionalLong;
 import java.util.Set;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
+import tools.jackson.databind.JsonNode;
 
 /** Polls a mirror and shows its progress until it has caught up. Not thread-safe. */
 final class LagWatch {
@@ -48,7 +48,7 @@ final class LagWatch {
     try {
       for (JsonNode mirror = mirrors.describe(name);; mirror = Retries.read(retryFor, () -> mirrors.describe(name))) {
         List<JsonNode> watched = MirrorReport.topicsOf(mirror).stream()
-            .filter(one -> topic == null || one.path("topic").asText().equals(topic)).toList();
+            .filter(one -> topic == null || one.path("topic").asString().equals(topic)).toList();
         requireProgress(mirror, watched);
         List<JsonNode> mirroring = inState(watched, Mirrors.MIRRORING);
         List<JsonNode> behind = mirroring.stream().filter(one -> !hasCaughtUp(one)).toList();
@@ -77,7 +77,7 @@ final class LagWatch {
     for (JsonNode open : described.path("open_transactions")) {
       long offset = open.path("offset").asLong();
       advances &= offset > firstTransactions
-          .computeIfAbsent(described.path("topic").asText() + ":" + open.path("partition"), _ -> offset);
+          .computeIfAbsent(described.path("topic").asString() + ":" + open.path("partition"), _ -> offset);
     }
     if (!described.path("open_transactions").isEmpty()) {
       return advances && described.path("stable_lag").asLong(1) <= 0;
@@ -136,7 +136,7 @@ final class LagWatch {
 
   private void reportWarnings(JsonNode described) {
     JsonNode warnings = described.path("warnings");
-    if (!warnings.isEmpty() && !warnings.equals(reportedWarnings.put(described.path("topic").asText(), warnings))) {
+    if (!warnings.isEmpty() && !warnings.equals(reportedWarnings.put(described.path("topic").asString(), warnings))) {
       progress.clear();
       warnings.forEach(one -> console.printErr("warning: topic " + text(described.path("topic")) + ": " + text(one)));
     }
@@ -144,7 +144,7 @@ final class LagWatch {
 
   private String line(List<JsonNode> mirroring, List<JsonNode> behind) {
     OptionalLong lag = MirrorReport.lag(mirroring);
-    Set<String> names = mirroring.stream().map(one -> one.path("topic").asText()).collect(Collectors.toSet());
+    Set<String> names = mirroring.stream().map(one -> one.path("topic").asString()).collect(Collectors.toSet());
     if (!names.equals(measured)) {
       catchUp.reset();
       measured = names;

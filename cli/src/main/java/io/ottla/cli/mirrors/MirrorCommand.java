@@ -1,11 +1,11 @@
 package io.ottla.cli.mirrors;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import io.ottla.cli.client.Mirrors;
 import io.ottla.cli.command.ClientCommand;
 import io.ottla.cli.terminal.Json;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
+import tools.jackson.databind.JsonNode;
 
 /** The base class of the commands that name one mirror. */
 abstract class MirrorCommand extends ClientCommand {

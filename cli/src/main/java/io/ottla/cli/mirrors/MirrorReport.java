@@ -1,6 +1,5 @@
 package io.ottla.cli.mirrors;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import io.ottla.cli.client.Mirrors;
 import io.ottla.cli.client.QueueAddress;
 import io.ottla.cli.command.Durations;
@@ -12,6 +11,7 @@ import java.util.OptionalLong;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.stream.Collectors;
+import tools.jackson.databind.JsonNode;
 
 /** Prints the descriptions of mirrors as text. */
 final class MirrorReport {
@@ -23,7 +23,7 @@ final class MirrorReport {
 
   /** Returns a server's value without control characters, or a dash if the value is null or missing. */
   static String text(JsonNode value) {
-    return QueueAddress.printable(value.isNull() || value.isMissingNode() ? "-" : value.asText());
+    return QueueAddress.printable(value.isNull() || value.isMissingNode() ? "-" : value.asString());
   }
 
   static List<JsonNode> topicsOf(JsonNode mirror) {
@@ -40,7 +40,7 @@ final class MirrorReport {
     inState(topicsOf(mirror), Mirrors.CONFLICT).stream().map(topic -> text(topic.path("topic")))
         .forEach(topic -> uncopied
             .put(topic, "Topic " + topic + " is not copied. This cluster already has a topic of that name."));
-    mirror.path("uncopied").valueStream().filter(entry -> entry.path("kind").asText().equals("topic"))
+    mirror.path("uncopied").valueStream().filter(entry -> entry.path("kind").asString().equals("topic"))
         .forEach(entry -> uncopied.put(text(entry.path("name")), text(entry.path("message"))));
     return uncopied;
   }

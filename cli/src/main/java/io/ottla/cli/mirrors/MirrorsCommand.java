@@ -1,7 +1,5 @@
 package io.ottla.cli.mirrors;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.ottla.cli.client.Mirrors;
 import io.ottla.cli.client.Reply;
 import io.ottla.cli.command.ClientCommand;
@@ -17,6 +15,8 @@ import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.node.ObjectNode;
 
 @Command(name = "mirrors",
     description = "Copy topics from Kafka or Ottla with identical offsets, and switch to this cluster.",

@@ -1,13 +1,13 @@
 package io.ottla.cli.mirrors;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.ottla.cli.command.ArgumentText;
 import io.ottla.cli.terminal.Json;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.Stream;
 import picocli.CommandLine.Option;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.node.ObjectNode;
 
 /** The patterns that select a mirror's topics and groups. */
 final class PatternOptions {
@@ -60,7 +60,7 @@ final class PatternOptions {
   }
 
   private static Stream<String> patterns(JsonNode mirror, String field) {
-    return mirror.path(field).valueStream().map(JsonNode::asText);
+    return mirror.path(field).valueStream().map(JsonNode::asString);
   }
 
   private static boolean matches(Stream<String> patterns, String name) {

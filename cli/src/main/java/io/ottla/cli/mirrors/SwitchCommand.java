@@ -1,7 +1,5 @@
 package io.ottla.cli.mirrors;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.ottla.cli.client.Mirrors;
 import io.ottla.cli.client.Reply;
 import io.ottla.cli.command.ArgumentText;
@@ -15,6 +13,8 @@ import java.util.List;
 import picocli.CommandLine.ArgGroup;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.node.ObjectNode;
 
 /** The base class of the commands that change which cluster accepts the writes of a topic. */
 abstract class SwitchCommand extends MirrorCommand {
@@ -87,7 +87,7 @@ abstract class SwitchCommand extends MirrorCommand {
     if (!json) {
       new SwitchReport(console(), mirror.path("report")).lines().forEach(console()::print);
       new MirrorReport(console()).topics(MirrorReport.topicsOf(mirror).stream()
-          .filter(topic -> scope.all || scope.topics.contains(topic.path("topic").asText())).toList());
+          .filter(topic -> scope.all || scope.topics.contains(topic.path("topic").asString())).toList());
     }
     return ExitCode.OK;
   }
@@ -99,7 +99,7 @@ abstract class SwitchCommand extends MirrorCommand {
           + "; no topic was changed";
     }
     long uncopied =
-        report.path("left_behind").valueStream().filter(entry -> entry.path("kind").asText().equals("topic")).count();
+        report.path("left_behind").valueStream().filter(entry -> entry.path("kind").asString().equals("topic")).count();
     String switched = subject() + (uncopied == 0 ? "" : ", except for " + uncopied + " without a copy");
     return dryRun ? "would " + verb + " " + switched + "; nothing was changed" : pastTense + " " + switched;
   }

@@ -2,13 +2,13 @@ package io.ottla.cli.mirrors;
 
 import static io.ottla.cli.mirrors.MirrorReport.text;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import io.ottla.cli.terminal.CommandFailure;
 import io.ottla.cli.terminal.Console;
 import io.ottla.cli.terminal.ExitCode;
 import io.ottla.cli.terminal.Shell;
 import java.util.List;
 import java.util.stream.Stream;
+import tools.jackson.databind.JsonNode;
 
 /** Formats the obstacles to a switch, and what it leaves behind. */
 final class SwitchReport {

@@ -2,9 +2,6 @@ package io.ottla.cli.mirrors;
 
 import static io.ottla.cli.mirrors.MirrorReport.text;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.node.ArrayNode;
-import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.ottla.cli.client.Mirrors;
 import io.ottla.cli.client.QueueAddress;
 import io.ottla.cli.terminal.CommandFailure;
@@ -18,6 +15,9 @@ import java.util.Map;
 import java.util.OptionalLong;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.node.ArrayNode;
+import tools.jackson.databind.node.ObjectNode;
 
 @Command(name = "verify", description = "Compare all records that both this cluster and the source hold.",
     footer = {"", "Examples:", "  ottla mirrors verify move", "  ottla mirrors verify move --topic orders --json", "",
@@ -81,7 +81,7 @@ final class VerifyCommand extends MirrorCommand {
   private List<String> selected(JsonNode mirror) {
     List<String> selected = !topics.isEmpty() ? topics.stream().distinct().toList()
         : MirrorReport.topicsOf(mirror).stream().filter(Mirrors::isMirrorTopic)
-            .map(topic -> topic.path("topic").asText()).toList();
+            .map(topic -> topic.path("topic").asString()).toList();
     if (topics.isEmpty()) {
       uncopied = MirrorReport.uncopiedTopics(mirror);
     }
@@ -113,7 +113,7 @@ final class VerifyCommand extends MirrorCommand {
   private OptionalLong comparePage(Mirrors mirrors, ObjectNode result, OptionalLong offset)
       throws InterruptedException {
     JsonNode page = Retries.read(server.timeout(),
-        () -> mirrors.verification(name, result.path("topic").asText(), result.path("partition").asInt(), offset));
+        () -> mirrors.verification(name, result.path("topic").asString(), result.path("partition").asInt(), offset));
     if (!page.path(COMPARED).isNumber()) {
       throw new CommandFailure(ExitCode.FAILED, "the broker's response lacks " + COMPARED);
     }

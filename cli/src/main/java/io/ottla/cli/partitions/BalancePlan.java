@@ -2,13 +2,13 @@ package io.ottla.cli.partitions;
 
 import static io.ottla.cli.partitions.PartitionsCommand.ids;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import io.ottla.cli.client.Maintenance.Partition;
 import io.ottla.cli.terminal.ByteSizes;
 import io.ottla.cli.terminal.Console;
 import io.ottla.cli.terminal.Table;
 import java.util.Locale;
 import java.util.Set;
+import tools.jackson.databind.JsonNode;
 
 /** A response of the route {@code balance}: what it means for a waiting command, and its text form. */
 record BalancePlan(JsonNode json) {
@@ -30,11 +30,11 @@ record BalancePlan(JsonNode json) {
   /** A recent change of the brokers only delays moves, so it is no problem if there are none. */
   boolean isBalanced() {
     return isIdle() && totalMoves() == 0
-        && json.path("obstacles").valueStream().allMatch(one -> one.path("reason").asText().equals("BROKERS_CHANGED"));
+        && json.path("obstacles").valueStream().allMatch(one -> one.path("reason").asString().equals("BROKERS_CHANGED"));
   }
 
   boolean expectsAutomaticMoves() {
-    return switch (json.path("mode").asText()) {
+    return switch (json.path("mode").asString()) {
       case "auto" -> totalMoves() > 0 || hasAny("obstacles", DEFERRING);
       case "repair" -> hasAny("moves", REPAIRS);
       default -> false;
@@ -42,7 +42,7 @@ record BalancePlan(JsonNode json) {
   }
 
   private boolean hasAny(String list, Set<String> reasons) {
-    return json.path(list).valueStream().anyMatch(one -> reasons.contains(one.path("reason").asText()));
+    return json.path(list).valueStream().anyMatch(one -> reasons.contains(one.path("reason").asString()));
   }
 
   private int totalMoves() {
@@ -50,7 +50,7 @@ record BalancePlan(JsonNode json) {
   }
 
   String progress(Console console) {
-    String obstacle = json.path("obstacles").path(0).path("message").asText();
+    String obstacle = json.path("obstacles").path(0).path("message").asString();
     return obstacle.isEmpty() ? counts(console) : counts(console) + "; " + obstacle;
   }
 
@@ -64,7 +64,7 @@ record BalancePlan(JsonNode json) {
       Table moves = new Table("PARTITION", "REPLICAS", "TARGET", "SIZE", "REASON");
       for (JsonNode move : json.path("moves")) {
         moves.row(Partition.of(move), ids(move.path("replicas")), ids(move.path("target_replicas")),
-            ByteSizes.format(move.path("bytes").asLong()), move.path("message").asText());
+            ByteSizes.format(move.path("bytes").asLong()), move.path("message").asString());
       }
       moves.printTo(console);
       int unlisted = totalMoves() - json.path("moves").size();
@@ -72,13 +72,13 @@ record BalancePlan(JsonNode json) {
     }
     Table brokers = new Table("BROKER", "RACK", "STATE", "REPLICAS", "DISK");
     for (JsonNode broker : json.path("brokers")) {
-      brokers.row(broker.path("broker_id").asInt(), broker.path("rack").asText("-"),
-          broker.path("state").asText().toLowerCase(Locale.ROOT).replace('_', ' '), change(broker, "replicas", ""),
+      brokers.row(broker.path("broker_id").asInt(), broker.path("rack").asString("-"),
+          broker.path("state").asString().toLowerCase(Locale.ROOT).replace('_', ' '), change(broker, "replicas", ""),
           change(broker, "disk_percent", "%"));
     }
     brokers.printTo(console);
     console.print("");
-    json.path("obstacles").forEach(obstacle -> console.print(obstacle.path("message").asText()));
+    json.path("obstacles").forEach(obstacle -> console.print(obstacle.path("message").asString()));
     console.print((isBalanced() ? "the replicas are balanced" : counts(console)) + "; " + nextStep());
   }
 
@@ -86,7 +86,7 @@ record BalancePlan(JsonNode json) {
     if (json.path("is_running").asBoolean()) {
       return "the plan is being executed";
     }
-    String mode = "replica.balance.mode is " + json.path("mode").asText();
+    String mode = "replica.balance.mode is " + json.path("mode").asString();
     return totalMoves() > 0 && !expectsAutomaticMoves() ? mode + ", so use --execute to start the moves" : mode;
   }
 
@@ -97,6 +97,6 @@ record BalancePlan(JsonNode json) {
     if (!now.isNumber()) {
       return "-";
     }
-    return now.asText() + unit + (planned.isNumber() && !planned.equals(now) ? " -> " + planned.asText() + unit : "");
+    return now.asString() + unit + (planned.isNumber() && !planned.equals(now) ? " -> " + planned.asString() + unit : "");
   }
 }

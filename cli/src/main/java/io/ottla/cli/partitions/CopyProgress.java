@@ -1,10 +1,10 @@
 package io.ottla.cli.partitions;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import io.ottla.cli.command.Durations;
 import io.ottla.cli.terminal.ByteSizes;
 import java.util.List;
 import java.util.Optional;
+import tools.jackson.databind.JsonNode;
 
 /** The progress in bytes of reassignments or of a decommissioning, with the estimated time that remains. */
 public record CopyProgress(long total, long remaining, long perSecond) {
@@ -22,7 +22,7 @@ public record CopyProgress(long total, long remaining, long perSecond) {
 
   /** Returns why a reassignment or a decommissioning makes no progress. */
   public static Optional<String> stalledReason(JsonNode resource) {
-    return Optional.ofNullable(resource.path("stalled_reason").textValue());
+    return Optional.ofNullable(resource.path("stalled_reason").stringValue(null));
   }
 
   String copied() {

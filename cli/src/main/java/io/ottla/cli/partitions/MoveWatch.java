@@ -2,7 +2,6 @@ package io.ottla.cli.partitions;
 
 import static io.ottla.cli.terminal.Progress.nowMs;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import io.ottla.cli.client.Maintenance;
 import io.ottla.cli.client.Maintenance.Partition;
 import io.ottla.cli.client.ServerUnreachable;
@@ -13,6 +12,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.function.Function;
 import java.util.function.Supplier;
+import tools.jackson.databind.JsonNode;
 
 /** Polls a long-running reassignment and shows its progress. Not thread-safe. */
 public final class MoveWatch {
@@ -50,7 +50,7 @@ public final class MoveWatch {
         .flatMap(one -> CopyProgress.stalledReason(one).map(reason -> Partition.of(one) + ": " + reason).stream())
         .findFirst();
     return stalled.map(reason -> copied.map(text -> text + "; ").orElse("") + reason).or(() -> copied)
-        .orElseGet(() -> Partition.of(moving.getFirst()) + ": " + moving.getFirst().path("status").asText());
+        .orElseGet(() -> Partition.of(moving.getFirst()) + ": " + moving.getFirst().path("status").asString());
   }
 
   /** Polls until a result satisfies {@code done}, and returns that result. */

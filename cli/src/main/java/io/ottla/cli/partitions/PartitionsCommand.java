@@ -1,6 +1,5 @@
 package io.ottla.cli.partitions;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import io.ottla.cli.client.Maintenance;
 import io.ottla.cli.client.Maintenance.Move;
 import io.ottla.cli.client.Maintenance.Partition;
@@ -24,6 +23,7 @@ import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
+import tools.jackson.databind.JsonNode;
 
 @Command(name = "partitions",
     description = "Reassign and balance partitions, elect leaders, and compare replicas.",
@@ -102,13 +102,13 @@ public final class PartitionsCommand extends CommandGroup {
       }
       List<Move> moves = new ArrayList<>();
       for (JsonNode entry : read.path("partitions")) {
-        if (!entry.path("topic").isTextual() || !entry.path("partition").isInt() || !entry.path("replicas").isArray()) {
+        if (!entry.path("topic").isString() || !entry.path("partition").isInt() || !entry.path("replicas").isArray()) {
           throw new CommandFailure(ExitCode.USAGE,
               file + ": an entry of `partitions` needs topic, partition and replicas: " + Json.compact(entry));
         }
         List<Integer> replicas = new ArrayList<>();
         entry.path("replicas").forEach(id -> replicas.add(id.asInt(-1)));
-        moves.add(new Move(new Partition(entry.path("topic").asText(), entry.path("partition").asInt()),
+        moves.add(new Move(new Partition(entry.path("topic").asString(), entry.path("partition").asInt()),
             Optional.of(replicas)));
       }
       return moves;
@@ -138,7 +138,7 @@ public final class PartitionsCommand extends CommandGroup {
                 ids(one.path("removing_replicas"))),
             CopyProgress.of(List.of(one)).map(copy -> List.of(copy.copied(), copy.rate(), copy.timeLeft().orElse("-")))
                 .orElse(List.of("-", "-", "-")),
-            one.path("status").asText()));
+            one.path("status").asString()));
       }
       table.printTo(console());
       CopyProgress.of(moving.valueStream().toList()).ifPresent(sum -> console().printErr(sum.text()));
@@ -157,7 +157,7 @@ public final class PartitionsCommand extends CommandGroup {
   }
 
   static String ids(JsonNode brokers) {
-    return brokers.isEmpty() ? "-" : brokers.valueStream().map(JsonNode::asText).collect(Collectors.joining(","));
+    return brokers.isEmpty() ? "-" : brokers.valueStream().map(JsonNode::asString).collect(Collectors.joining(","));
   }
 
   @Command(name = "cancel", description = "Cancel reassignments. The partitions keep their original replicas.",
@@ -261,7 +261,7 @@ public final class PartitionsCommand extends CommandGroup {
   /** Prints the per-partition failures in a response, and returns the exit code. */
   private static int report(Console console, JsonNode response, String done) {
     for (JsonNode failure : response.path("failures")) {
-      console.printErr(Partition.of(failure) + ": " + failure.path("message").asText() + " (error_code "
+      console.printErr(Partition.of(failure) + ": " + failure.path("message").asString() + " (error_code "
           + failure.path("error_code").asInt() + ")");
     }
     if (response.path("failures").isEmpty()) {

@@ -1,6 +1,5 @@
 package io.ottla.cli.partitions;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import java.net.URI;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -8,6 +7,7 @@ import java.util.List;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.function.Function;
+import tools.jackson.databind.JsonNode;
 
 /** Collects and compares the brokers' reports on one topic's replicas. Not thread-safe. */
 final class ReplicaReports {
@@ -38,12 +38,12 @@ final class ReplicaReports {
   void add(JsonNode report) {
     anyResponse = true;
     for (JsonNode one : report.path("replicas")) {
-      if (one.path("topic").asText().equals(topic)) {
+      if (one.path("topic").asString().equals(topic)) {
         partitions.computeIfAbsent(one.path("partition").asInt(), _ -> new ArrayList<>())
-            .add(new Replica(report.path("brokerId").asInt(), one.path("role").asText(),
+            .add(new Replica(report.path("brokerId").asInt(), one.path("role").asString(),
                 one.path("leaderEpoch").asInt(), one.path("logStartOffset").asLong(),
                 one.path("highWatermark").asLong(), one.path("durableOffset").asLong(),
-                one.path("logEndOffset").asLong(), one.path("digest").asText(""),
+                one.path("logEndOffset").asLong(), one.path("digest").asString(""),
                 one.path("digestStartOffset").asLong(one.path("logStartOffset").asLong())));
       }
     }

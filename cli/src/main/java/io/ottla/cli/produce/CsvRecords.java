@@ -1,6 +1,5 @@
 package io.ottla.cli.produce;
 
-import com.fasterxml.jackson.core.JsonGenerator;
 import io.ottla.cli.produce.CsvRows.Row;
 import io.ottla.cli.terminal.Json;
 import java.io.ByteArrayOutputStream;
@@ -12,6 +11,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
+import tools.jackson.core.JsonGenerator;
 
 /**
  * Converts the CSV rows below a header to records. A record's value is either one selected cell, or a JSON object that
@@ -183,7 +183,7 @@ final class CsvRecords implements RecordSource {
           key = keys.of(cell.getBytes(StandardCharsets.UTF_8));
         if (name.equals(options.valueColumn()))
           value = cell.getBytes(StandardCharsets.UTF_8);
-        json.writeStringField(name, cell);
+        json.writeStringProperty(name, cell);
       }
       json.writeEndObject();
     }

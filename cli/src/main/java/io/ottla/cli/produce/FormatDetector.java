@@ -1,13 +1,14 @@
 package io.ottla.cli.produce;
 
-import com.fasterxml.jackson.core.JsonFactory;
-import com.fasterxml.jackson.core.JsonParser;
-import com.fasterxml.jackson.core.JsonToken;
-import com.fasterxml.jackson.core.io.JsonEOFException;
 import io.ottla.formats.json.JsonLimits;
 import java.io.IOException;
 import java.util.HashSet;
 import java.util.Set;
+import tools.jackson.core.JsonParser;
+import tools.jackson.core.JsonToken;
+import tools.jackson.core.ObjectReadContext;
+import tools.jackson.core.exc.UnexpectedEndOfInputException;
+import tools.jackson.core.json.JsonFactory;
 
 /**
  * Detects the input format from the start of the input. The input is JSON only if it starts with an object or an array.
@@ -57,7 +58,7 @@ final class FormatDetector {
   boolean isOnlyAnArrayOfObjects() throws IOException {
     if (!whole || start == head.length || head[start] != '[' || skipWhitespace(lineEnd) < head.length)
       return false;
-    try (JsonParser parser = PARSERS.createParser(head, start, lineEnd - start)) {
+    try (JsonParser parser = PARSERS.createParser(ObjectReadContext.empty(), head, start, lineEnd - start)) {
       parser.nextToken();
       return parser.nextToken() == JsonToken.START_OBJECT;
     }
@@ -83,24 +84,24 @@ final class FormatDetector {
   }
 
   private Found value(int from, int to) throws IOException {
-    try (JsonParser parser = PARSERS.createParser(head, from, to - from)) {
+    try (JsonParser parser = PARSERS.createParser(ObjectReadContext.empty(), head, from, to - from)) {
       parser.nextToken();
       parser.skipChildren();
       // If more text follows the value on the same line, as in "[1] first", the line is plain text.
       return to == head.length && to != lineEnd ? Found.STARTED : parser.nextToken() == null ? Found.WHOLE : Found.NONE;
-    } catch (JsonEOFException e) {
+    } catch (UnexpectedEndOfInputException e) {
       return Found.STARTED;
-    } catch (com.fasterxml.jackson.core.JsonProcessingException e) {
+    } catch (tools.jackson.core.JsonProcessingException e) {
       return Found.NONE;
     }
   }
 
   private boolean isRecord() throws IOException {
     Set<String> names = new HashSet<>();
-    try (JsonParser parser = PARSERS.createParser(head, start, lineEnd - start)) {
+    try (JsonParser parser = PARSERS.createParser(ObjectReadContext.empty(), head, start, lineEnd - start)) {
       if (parser.nextToken() != JsonToken.START_OBJECT)
         return false;
-      while (parser.nextToken() == JsonToken.FIELD_NAME) {
+      while (parser.nextToken() == JsonToken.PROPERTY_NAME) {
         names.add(parser.currentName());
         parser.nextToken();
         parser.skipChildren();

@@ -1,12 +1,12 @@
 package io.ottla.cli.produce;
 
-import com.fasterxml.jackson.core.JsonProcessingException;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.util.ArrayDeque;
 import java.util.List;
 import java.util.Queue;
 import org.jspecify.annotations.Nullable;
+import tools.jackson.core.JacksonException;
 
 /** Streams the elements of one JSON array as record values, so the array does not have to fit into memory. */
 final class JsonElements implements RecordSource {
@@ -44,7 +44,7 @@ final class JsonElements implements RecordSource {
     Element next = ready.remove();
     try {
       return JsonValues.value(next.line(), next.text(), keyPath, keys);
-    } catch (JsonProcessingException e) {
+    } catch (JacksonException e) {
       throw JsonValues.notJson(next.line(), e);
     }
   }

@@ -1,11 +1,5 @@
 package io.ottla.cli.produce;
 
-import com.fasterxml.jackson.core.JsonFactory;
-import com.fasterxml.jackson.core.JsonParser;
-import com.fasterxml.jackson.core.JsonProcessingException;
-import com.fasterxml.jackson.core.JsonToken;
-import com.fasterxml.jackson.core.async.ByteArrayFeeder;
-import com.fasterxml.jackson.core.io.JsonEOFException;
 import io.ottla.formats.json.FieldPath;
 import io.ottla.formats.json.JsonLimits;
 import java.io.ByteArrayOutputStream;
@@ -15,6 +9,13 @@ import java.util.List;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
+import tools.jackson.core.JacksonException;
+import tools.jackson.core.JsonParser;
+import tools.jackson.core.JsonToken;
+import tools.jackson.core.ObjectReadContext;
+import tools.jackson.core.async.ByteArrayFeeder;
+import tools.jackson.core.exc.UnexpectedEndOfInputException;
+import tools.jackson.core.json.JsonFactory;
 
 /**
  * Reads a sequence of JSON values, normally one per line. Each value is stored byte for byte, so numbers are never
@@ -48,9 +49,9 @@ final class JsonValues implements RecordSource {
     long line = lines.number();
     try {
       return value(line, stripped(text), keyPath, keys);
-    } catch (JsonEOFException e) {
+    } catch (UnexpectedEndOfInputException e) {
       return value(line, readMultilineValue(line, text));
-    } catch (JsonProcessingException e) {
+    } catch (JacksonException e) {
       throw notJson(line, e);
     }
   }
@@ -58,14 +59,14 @@ final class JsonValues implements RecordSource {
   private InputRecord value(long line, byte[] text) throws IOException, BadLine {
     try {
       return value(line, text, keyPath, keys);
-    } catch (JsonProcessingException e) {
+    } catch (JacksonException e) {
       throw notJson(line, e);
     }
   }
 
   /** Validates one JSON value, extracts its key, and returns a record with the unchanged text as its value. */
   static InputRecord value(long line, byte[] text, List<String> keyPath, KeyBytes keys) throws IOException, BadLine {
-    try (JsonParser parser = PARSERS.createParser(text)) {
+    try (JsonParser parser = PARSERS.createParser(ObjectReadContext.empty(), text)) {
       parser.nextToken();
       byte[] key = keyPath.isEmpty() ? null : key(line, parser, new FieldPath(String.join(".", keyPath)), keys);
       if (keyPath.isEmpty()) {
@@ -78,7 +79,7 @@ final class JsonValues implements RecordSource {
     }
   }
 
-  static BadLine notJson(long line, JsonProcessingException e) {
+  static BadLine notJson(long line, JacksonException e) {
     String reason = ("" + e.getOriginalMessage()).lines().findFirst().orElse("");
     Matcher number = NON_STANDARD_NUMBER.matcher(reason);
     if (number.find()) {
@@ -111,8 +112,8 @@ final class JsonValues implements RecordSource {
    */
   private byte[] readMultilineValue(long first, byte[] start) throws IOException, BadLine {
     ByteArrayOutputStream whole = new ByteArrayOutputStream();
-    try (JsonParser parser = PARSERS.createNonBlockingByteArrayParser()) {
-      ByteArrayFeeder feeder = (ByteArrayFeeder) parser.getNonBlockingInputFeeder();
+    try (JsonParser parser = PARSERS.createNonBlockingByteArrayParser(ObjectReadContext.empty())) {
+      ByteArrayFeeder feeder = (ByteArrayFeeder) parser.nonBlockingInputFeeder();
       for (byte[] text = start; text != null; text = lines.next()) {
         byte[] ended = Arrays.copyOf(text, text.length + 1);
         ended[text.length] = '\n';
@@ -124,7 +125,7 @@ final class JsonValues implements RecordSource {
                   + " does not continue it");
         }
         whole.writeBytes(ended);
-        if (parser.getParsingContext().inRoot())
+        if (parser.streamReadContext().inRoot())
           return compact(whole.toByteArray());
         if (whole.size() > MAX_VALUE_BYTES)
           throw new BadLine(first, "the JSON value that starts in this line is longer than 64 MiB");
@@ -140,7 +141,7 @@ final class JsonValues implements RecordSource {
         // Discard the tokens; only the syntax is checked here.
       }
       return true;
-    } catch (JsonProcessingException e) {
+    } catch (JacksonException e) {
       return false;
     }
   }

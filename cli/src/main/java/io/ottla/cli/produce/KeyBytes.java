@@ -1,14 +1,14 @@
 package io.ottla.cli.produce;
 
-import com.fasterxml.jackson.core.JsonParser;
-import com.fasterxml.jackson.core.JsonToken;
-import com.fasterxml.jackson.databind.node.TextNode;
 import io.ottla.cli.terminal.Json;
 import io.ottla.formats.json.JsonKey;
 import io.ottla.formats.json.Utf8;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;
+import tools.jackson.core.JsonParser;
+import tools.jackson.core.JsonToken;
+import tools.jackson.databind.node.StringNode;
 
 /** How a key is serialized to bytes, which determines its partition. Each constant matches a REST API format. */
 public enum KeyBytes {
@@ -21,7 +21,7 @@ public enum KeyBytes {
   byte[] of(JsonParser parser) throws IOException {
     if (this == JSON || parser.currentToken() != JsonToken.VALUE_STRING)
       return JsonKey.read(parser);
-    byte[] text = Utf8.encode(parser.getText());
+    byte[] text = Utf8.encode(parser.getString());
     return text == null ? JsonKey.read(parser) : text;
   }
 
@@ -30,7 +30,7 @@ public enum KeyBytes {
     if (this == TEXT)
       return text;
     try {
-      return JsonKey.of(Json.mapper().writeValueAsBytes(new TextNode(new String(text, StandardCharsets.UTF_8))));
+      return JsonKey.of(Json.mapper().writeValueAsBytes(new StringNode(new String(text, StandardCharsets.UTF_8))));
     } catch (IOException e) {
       throw new UncheckedIOException(e);
     }

@@ -1,7 +1,5 @@
 package io.ottla.cli.produce;
 
-import com.fasterxml.jackson.core.JsonGenerator;
-import com.fasterxml.jackson.databind.JsonNode;
 import io.ottla.cli.client.ClusterClient;
 import io.ottla.cli.client.HttpTransport.Call;
 import io.ottla.cli.client.HttpTransport.Result;
@@ -26,6 +24,8 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicLong;
 import org.jspecify.annotations.Nullable;
+import tools.jackson.core.JsonGenerator;
+import tools.jackson.databind.JsonNode;
 
 /**
  * Sends produce requests in the REST API's binary format, which preserves every byte, and classifies the responses.
@@ -191,12 +191,12 @@ final class ProduceClient {
     Map<Integer, String> parts = new HashMap<>();
     for (JsonNode error : reply.json().path("errors")) {
       int index = error.path("record").asInt(-1);
-      String pointer = error.path("path").asText();
-      String text = (pointer.isEmpty() ? "" : pointer + ": ") + error.path("message").asText();
+      String pointer = error.path("path").asString();
+      String text = (pointer.isEmpty() ? "" : pointer + ": ") + error.path("message").asString();
       // Both parts can quote the record's value, whose control characters must not reach a terminal.
       if (index >= 0 && index < count) {
         found.merge(index, text.replaceAll("\\p{Cc}", "?"), (first, next) -> first + "; " + next);
-        parts.merge(index, error.path("part").asText().equals("key") ? "key" : "value",
+        parts.merge(index, error.path("part").asString().equals("key") ? "key" : "value",
             (first, next) -> first.equals(next) ? first : "record");
       }
     }
@@ -223,10 +223,10 @@ final class ProduceClient {
     if (code.isNull() || code.isMissingNode()) {
       return new Entry(Fate.WRITTEN, offset.path("partition").asInt(), offset.path("offset").asLong(), null);
     }
-    String reason = offset.path("error").asText(offset.path("message").asText("refused")) + " (error_code "
+    String reason = offset.path("error").asString(offset.path("message").asString("refused")) + " (error_code "
         + code.asInt() + ")";
     Fate fate = fate(code.asInt(), code.asInt() > 999 ? code.asInt() / 100 : code.asInt(),
-        offset.path("outcome").asText(""));
+        offset.path("outcome").asString(""));
     return new Entry(fate, -1, -1, reason);
   }
 
@@ -245,7 +245,7 @@ final class ProduceClient {
     ByteArrayOutputStream bytes = new ByteArrayOutputStream(batch.stream().mapToInt(InputRecord::bytes).sum() * 3 / 2);
     try (JsonGenerator json = Json.mapper().createGenerator(bytes)) {
       json.writeStartObject();
-      json.writeArrayFieldStart("records");
+      json.writeArrayPropertyStart("records");
       for (InputRecord entry : batch) {
         write(json, entry);
       }
@@ -264,17 +264,17 @@ final class ProduceClient {
     writeBytes(json, "value", entry.value());
     Integer partition = entry.partition();
     if (partition != null)
-      json.writeNumberField("partition", partition);
+      json.writeNumberProperty("partition", partition);
     Long timestamp = entry.timestamp();
     if (timestamp != null)
-      json.writeNumberField("timestamp", timestamp);
+      json.writeNumberProperty("timestamp", timestamp);
     if (delay.isPositive())
-      json.writeNumberField("delay_ms", delay.toMillis());
+      json.writeNumberProperty("delay_ms", delay.toMillis());
     if (!entry.headers().isEmpty()) {
-      json.writeArrayFieldStart("headers");
+      json.writeArrayPropertyStart("headers");
       for (InputRecord.Header header : entry.headers()) {
         json.writeStartObject();
-        json.writeStringField("key", header.key());
+        json.writeStringProperty("key", header.key());
         writeBytes(json, "value", header.value());
         json.writeEndObject();
       }
@@ -284,7 +284,7 @@ final class ProduceClient {
   }
 
   private static void writeBytes(JsonGenerator json, String field, byte @Nullable [] bytes) throws IOException {
-    json.writeFieldName(field);
+    json.writeName(field);
     if (bytes == null) {
       json.writeNull();
     } else {

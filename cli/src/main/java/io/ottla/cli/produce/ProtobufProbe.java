@@ -30,7 +30,7 @@ final class ProtobufProbe implements BooleanSupplier {
   private boolean query() {
     try {
       Reply reply = client.read(schemaPath, ClusterClient.JSON);
-      return !reply.ok() || reply.json().path("schemaType").asText().equals("PROTOBUF");
+      return !reply.ok() || reply.json().path("schemaType").asString().equals("PROTOBUF");
     } catch (CommandFailure e) {
       return true;
     }

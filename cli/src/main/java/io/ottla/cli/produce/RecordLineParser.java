@@ -2,13 +2,9 @@ package io.ottla.cli.produce;
 
 import static io.ottla.formats.text.Utf8.isValid;
 
-import com.fasterxml.jackson.core.JsonFactory;
-import com.fasterxml.jackson.core.JsonParser;
-import com.fasterxml.jackson.core.JsonProcessingException;
-import com.fasterxml.jackson.core.JsonToken;
-import com.fasterxml.jackson.core.StreamReadConstraints;
 import io.ottla.cli.produce.InputRecord.Header;
 import io.ottla.formats.Timestamps;
+import io.ottla.formats.json.JsonDefaults;
 import io.ottla.formats.json.JsonLimits;
 import io.ottla.formats.json.Utf8;
 import io.ottla.formats.security.Digests;
@@ -27,6 +23,11 @@ import java.util.UUID;
 import java.util.function.Consumer;
 import java.util.function.IntConsumer;
 import org.jspecify.annotations.Nullable;
+import tools.jackson.core.JacksonException;
+import tools.jackson.core.JsonParser;
+import tools.jackson.core.JsonToken;
+import tools.jackson.core.ObjectReadContext;
+import tools.jackson.core.json.JsonFactory;
 
 /**
  * Parses one line of {@code --input record} in a single pass. Timestamps and headers have the forms that the REST API
@@ -34,12 +35,12 @@ import org.jspecify.annotations.Nullable;
  */
 public final class RecordLineParser {
   /** The parser factory. Its limits accept at least every key and value that {@code consume} prints as JSON. */
-  private static final JsonFactory PARSERS = JsonFactory.builder()
-      .streamReadConstraints(StreamReadConstraints.builder().maxNestingDepth(JsonLimits.MAX_DEPTH + 1)
+  private static final JsonFactory PARSERS = JsonDefaults.factory()
+      .streamReadConstraints(JsonDefaults.readLimits().maxNestingDepth(JsonLimits.MAX_DEPTH + 1)
           .maxNumberLength(JsonLimits.MAX_NUMBER_LENGTH).maxNameLength(JsonLimits.MAX_NAME_LENGTH)
           .maxStringLength(Integer.MAX_VALUE).build())
       .disable(JsonFactory.Feature.CHARSET_DETECTION).disable(JsonFactory.Feature.FAIL_ON_SYMBOL_HASH_OVERFLOW)
-      .disable(JsonFactory.Feature.INTERN_FIELD_NAMES).build();
+      .disable(JsonFactory.Feature.INTERN_PROPERTY_NAMES).build();
   private static final String FIELDS = "a record has the fields key, value, key_encoding, value_encoding, timestamp,"
       + " headers, topic, partition and offset; --input json stores each whole line as a value";
   private static final String FROM_KCAT = "convert the output of `kcat -J` with"
@@ -151,7 +152,7 @@ public final class RecordLineParser {
 
   /** @param keys how a key is stored that is a string without an encoding */
   InputRecord parse(KeyBytes keys) throws IOException, BadLine {
-    try (JsonParser json = PARSERS.createParser(text)) {
+    try (JsonParser json = PARSERS.createParser(ObjectReadContext.empty(), text)) {
       if (json.nextToken() != JsonToken.START_OBJECT) {
         throw new BadLine(line, "it is not a JSON object", FIELDS);
       }
@@ -160,7 +161,7 @@ public final class RecordLineParser {
         throw new BadLine(line, "it is not JSON: there is more text after the value");
       }
       return parsed;
-    } catch (JsonProcessingException e) {
+    } catch (JacksonException e) {
       throw JsonValues.notJson(line, e);
     }
   }
@@ -178,7 +179,7 @@ public final class RecordLineParser {
     List<Header> headers = List.of();
     boolean keyDecoded = false;
     boolean valueDecoded = false;
-    for (String name = json.nextFieldName(); name != null; name = json.nextFieldName()) {
+    for (String name = json.nextName(); name != null; name = json.nextName()) {
       if (!seen.add(name)) {
         throw new BadLine(line, "the field " + name + " occurs twice");
       }
@@ -233,7 +234,7 @@ public final class RecordLineParser {
       return null;
     }
     int from = (int) json.currentTokenLocation().getByteOffset();
-    String scalar = token.isScalarValue() ? json.getText() : null;
+    String scalar = token.isScalarValue() ? json.getString() : null;
     json.skipChildren();
     return new Field(from, (int) json.currentLocation().getByteOffset(), scalar);
   }
@@ -279,7 +280,7 @@ public final class RecordLineParser {
     if (!json.currentToken().isScalarValue()) {
       throw new BadLine(line, "its " + name + " must not be an object or an array");
     }
-    return json.currentToken() == JsonToken.VALUE_NULL ? null : json.getText();
+    return json.currentToken() == JsonToken.VALUE_NULL ? null : json.getString();
   }
 
   private @Nullable Integer partition(JsonParser json) throws IOException, BadLine {
@@ -320,7 +321,7 @@ public final class RecordLineParser {
       case VALUE_NULL -> {
       }
       case START_OBJECT -> {
-        for (String name = json.nextFieldName(); name != null; name = json.nextFieldName()) {
+        for (String name = json.nextName(); name != null; name = json.nextName()) {
           json.nextToken();
           headers.add(header(name, scalar(json, "header value"), "text"));
         }
@@ -343,7 +344,7 @@ public final class RecordLineParser {
     String key = null;
     String value = null;
     String encoding = null;
-    for (String name = json.nextFieldName(); name != null; name = json.nextFieldName()) {
+    for (String name = json.nextName(); name != null; name = json.nextName()) {
       json.nextToken();
       if (!seen.add(name.equals("name") ? "key" : name)) {
         throw new BadLine(line, "the field " + name + " occurs twice in a header");

@@ -1,7 +1,5 @@
 package io.ottla.cli.queues;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.node.ArrayNode;
 import io.ottla.cli.client.ClusterClient;
 import io.ottla.cli.client.QueueClient;
 import io.ottla.cli.client.QueueClient.Kind;
@@ -12,6 +10,8 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.node.ArrayNode;
 
 /** The base classes of the subcommands that pause deliveries, and that list and change single records. */
 final class ControlCommands {
@@ -67,7 +67,7 @@ final class ControlCommands {
                 + (state == null ? "" : "&state=" + state) + (partition == null ? "" : "&partition=" + partition)
                 + (cursor.isEmpty() ? "" : "&cursor=" + ClusterClient.segment(cursor)));
         page.path("records").forEach(records::add);
-        cursor = page.path("next_cursor").asText("");
+        cursor = page.path("next_cursor").asString("");
       } while (!cursor.isEmpty() && records.size() < max);
       if (json) {
         console().print(Json.compact(records));

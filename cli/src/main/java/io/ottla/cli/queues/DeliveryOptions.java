@@ -1,12 +1,12 @@
 package io.ottla.cli.queues;
 
-import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.ottla.cli.client.QueueClient;
 import io.ottla.cli.command.FilterText;
 import io.ottla.cli.terminal.CommandFailure;
 import io.ottla.cli.terminal.ExitCode;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Option;
+import tools.jackson.databind.node.ObjectNode;
 
 /** The options that determine which records a queue or a subscription delivers, and in which order. */
 final class DeliveryOptions {

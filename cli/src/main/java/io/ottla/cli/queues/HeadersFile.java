@@ -1,6 +1,5 @@
 package io.ottla.cli.queues;
 
-import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.ottla.cli.terminal.CommandFailure;
 import io.ottla.cli.terminal.Console;
 import io.ottla.cli.terminal.ExitCode;
@@ -13,6 +12,7 @@ import java.util.Locale;
 import java.util.Set;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import tools.jackson.databind.node.ObjectNode;
 
 /** Reads a subscription's request headers. Their values are secrets, so error messages never quote the file. */
 final class HeadersFile {

@@ -1,6 +1,5 @@
 package io.ottla.cli.queues;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import io.ottla.cli.client.QueueAddress;
 import io.ottla.cli.client.QueueClient;
 import io.ottla.cli.command.Durations;
@@ -13,6 +12,7 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
+import tools.jackson.databind.JsonNode;
 
 /** Formats the descriptions of queues and subscriptions as text. */
 final class QueueReport {
@@ -29,7 +29,7 @@ final class QueueReport {
         .map(heading -> heading.toUpperCase(Locale.ROOT)).toArray(String[]::new));
     for (JsonNode one : descriptions) {
       List<String> row = new ArrayList<>(List.of(printable(one.path("name"))));
-      fields.forEach(field -> row.add(one.path(field).asText()));
+      fields.forEach(field -> row.add(one.path(field).asString()));
       COLUMNS.forEach(name -> row.add(count(one, name)));
       table.row(row.toArray());
     }
@@ -40,8 +40,8 @@ final class QueueReport {
     Table table = new Table("PARTITION", "OFFSET", "STATE", "DELIVERIES", "UNTIL", "COPY");
     for (JsonNode record : records) {
       JsonNode until = record.path(record.hasNonNull("due_at") ? "due_at" : "lease_expires_at");
-      table.row(record.path("partition").asText(), record.path("offset").asText(), record.path("state").asText(),
-          record.path("delivery_count").asText(), until.isNumber() ? Instant.ofEpochMilli(until.asLong()) : UNKNOWN,
+      table.row(record.path("partition").asString(), record.path("offset").asString(), record.path("state").asString(),
+          record.path("delivery_count").asString(), until.isNumber() ? Instant.ofEpochMilli(until.asLong()) : UNKNOWN,
           record.path("copy").asBoolean() ? "yes" : "no");
     }
     return table;
@@ -50,7 +50,7 @@ final class QueueReport {
   /** Reports the entries of a list that are paused or have stopped reading ahead, on standard error. */
   static void warnAboutDelivery(Console console, QueueClient.Kind kind, JsonNode descriptions) {
     for (JsonNode one : descriptions) {
-      String subject = kind.label() + " " + printable(one.path("name")) + " of topic " + one.path("topic").asText();
+      String subject = kind.label() + " " + printable(one.path("name")) + " of topic " + one.path("topic").asString();
       if (one.path("paused").asBoolean())
         console.printErr(subject + " is paused");
       one.path("key_backlogs").forEach(backlog -> console.printErr("warning: " + subject + ": " + backlog(backlog)));
@@ -58,8 +58,8 @@ final class QueueReport {
   }
 
   private static String backlog(JsonNode backlog) {
-    return "partition " + backlog.path("partition").asText() + " is not read further, because "
-        + backlog.path("waiting").asText() + " records wait for the key of offset " + backlog.path("offset").asText();
+    return "partition " + backlog.path("partition").asString() + " is not read further, because "
+        + backlog.path("waiting").asString() + " records wait for the key of offset " + backlog.path("offset").asString();
   }
 
   /** Reports the entries of a list that are blocked or have no owner, on standard error. */
@@ -76,7 +76,7 @@ final class QueueReport {
 
   /** Returns a text without control characters, which a principal from a token or a certificate may contain. */
   static String printable(JsonNode text) {
-    return QueueAddress.printable(text.asText());
+    return QueueAddress.printable(text.asString());
   }
 
   private static String count(JsonNode description, String name) {
@@ -91,7 +91,7 @@ final class QueueReport {
   static void describe(Console console, JsonNode description) {
     console.print(printable(description.path("name")) + ": "
         + (description.path("paused").asBoolean() ? "paused, " : "")
-        + (description.has("state") ? description.path("state").asText() + ", " : "")
+        + (description.has("state") ? description.path("state").asString() + ", " : "")
         + COUNTS.stream().map(name -> count(description, name) + " " + name).collect(Collectors.joining(", ")));
     printLosses(console, description);
     printIfAny(console, description, "waiting_for_key", "waiting for an earlier record with the same key");
@@ -104,7 +104,7 @@ final class QueueReport {
     JsonNode unavailable = description.path("unavailable_partitions");
     if (!unavailable.isEmpty()) {
       console.print("partitions without a leader: "
-          + unavailable.valueStream().map(JsonNode::asText).collect(Collectors.joining(",")));
+          + unavailable.valueStream().map(JsonNode::asString).collect(Collectors.joining(",")));
     }
     JsonNode throttled = description.path("throttled_until");
     if (throttled.isNumber())
@@ -113,7 +113,7 @@ final class QueueReport {
     if (failure.isObject()) {
       // The text of an error can come from the receiver, whose control characters must not reach a terminal.
       console.print("last failure at " + Instant.ofEpochMilli(failure.path("at").asLong()) + ": "
-          + failure.path("error").asText().replaceAll("\\p{Cc}", "?"));
+          + failure.path("error").asString().replaceAll("\\p{Cc}", "?"));
     }
     if (description.hasNonNull("owner")) {
       console.print("owner: " + printable(description.path("owner")));
@@ -145,7 +145,7 @@ final class QueueReport {
     if (pending > 0) {
       JsonNode error = description.path("dead_letter_error");
       console.print(pending + " dead, but not yet in the dead-letter topic"
-          + (error.isTextual() ? ": " + error.asText().replaceAll("\\p{Cc}", "?") : ""));
+          + (error.isString() ? ": " + error.asString().replaceAll("\\p{Cc}", "?") : ""));
     }
   }
 
@@ -155,11 +155,11 @@ final class QueueReport {
       JsonNode value = field.getValue();
       switch (field.getKey()) {
         case "topic", "url", "dead_letter_topic", "max_deliveries", "max_in_flight" ->
-            table.row(field.getKey().replace('_', '-'), value.asText(UNKNOWN));
-        case "start" -> table.row("start", value.isNumber() ? Instant.ofEpochMilli(value.asLong()) : value.asText());
+            table.row(field.getKey().replace('_', '-'), value.asString(UNKNOWN));
+        case "start" -> table.row("start", value.isNumber() ? Instant.ofEpochMilli(value.asLong()) : value.asString());
         case "lease_ms" -> table.row("lease", duration(value));
         case "retry_delay_ms" -> table.row("retry-delay", duration(value));
-        case "decode" -> table.row("decode", value.asText());
+        case "decode" -> table.row("decode", value.asString());
         case "timeout_ms" -> table.row("attempt-timeout", duration(value));
         case "retry_ms" -> table.row("retry-delays", value.isEmpty() ? UNKNOWN
             : value.valueStream().map(QueueReport::duration).collect(Collectors.joining(",")));
@@ -169,15 +169,15 @@ final class QueueReport {
       }
     }
     // These rows appear only if the setting is in use, so that the table of any other queue stays the same.
-    if (description.path("ordering").asText().equals("key"))
+    if (description.path("ordering").asString().equals("key"))
       table.row("ordering", "key");
     if (description.hasNonNull("filter"))
       table.row("filter", printable(description.path("filter")));
     if (description.hasNonNull("rate_limit_per_second"))
-      table.row("rate-limit", description.path("rate_limit_per_second").asText());
+      table.row("rate-limit", description.path("rate_limit_per_second").asString());
     if (!description.path("header_names").isEmpty())
       table.row("headers",
-          description.path("header_names").valueStream().map(JsonNode::asText).collect(Collectors.joining(",")));
+          description.path("header_names").valueStream().map(JsonNode::asString).collect(Collectors.joining(",")));
     return table;
   }
 

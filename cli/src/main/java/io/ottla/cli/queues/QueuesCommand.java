@@ -1,6 +1,5 @@
 package io.ottla.cli.queues;
 
-import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.ottla.cli.client.QueueAddress;
 import io.ottla.cli.client.QueueClient.Kind;
 import io.ottla.cli.command.CommandGroup;
@@ -16,6 +15,7 @@ import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
+import tools.jackson.databind.node.ObjectNode;
 
 @Command(name = "queues", description = "Manage queues, which deliver the records of a topic to any number of workers.",
     subcommands = {QueuesCommand.Create.class, QueuesCommand.ListQueues.class, QueuesCommand.Describe.class,

@@ -1,7 +1,5 @@
 package io.ottla.cli.queues;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.ottla.cli.client.QueueAddress;
 import io.ottla.cli.client.QueueClient;
 import io.ottla.cli.client.QueueClient.Kind;
@@ -16,6 +14,8 @@ import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.node.ObjectNode;
 
 /** The base classes of the subcommands that {@code queues} and {@code subscriptions} have in common. */
 final class SharedCommands {
@@ -100,7 +100,7 @@ final class SharedCommands {
     }
 
     private int keep(JsonNode existing) {
-      String itsTopic = existing.path("topic").asText();
+      String itsTopic = existing.path("topic").asString();
       if (!itsTopic.equals(topic))
         throw new CommandFailure(ExitCode.CONFLICT, subject() + " already exists for topic " + itsTopic);
       if (!ifNotExists) {

@@ -1,8 +1,5 @@
 package io.ottla.cli.queues;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.node.ArrayNode;
-import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.ottla.cli.client.QueueClient.Kind;
 import io.ottla.cli.command.CommandGroup;
 import io.ottla.cli.command.Durations;
@@ -19,6 +16,9 @@ import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.node.ArrayNode;
+import tools.jackson.databind.node.ObjectNode;
 
 @Command(name = "subscriptions",
     description = "Manage push subscriptions, which post the records of a topic to a URL as webhooks.",
@@ -120,7 +120,7 @@ public final class SubscriptionsCommand extends CommandGroup {
         super.printCreated(description);
       } else {
         console().printErr("created " + subject() + SHOWN_ONCE);
-        console().print(description.path("secret").asText());
+        console().print(description.path("secret").asString());
       }
     }
   }
@@ -259,7 +259,7 @@ public final class SubscriptionsCommand extends CommandGroup {
       JsonNode result = queues().post(address(), "rotate-secret", Json.object().put("keep_old_ms", keepOld.toMillis()));
       if (!json)
         console().printErr("rotated the secret of " + subject() + SHOWN_ONCE);
-      console().print(json ? Json.compact(result) : result.path("secret").asText());
+      console().print(json ? Json.compact(result) : result.path("secret").asString());
       return ExitCode.OK;
     }
   }

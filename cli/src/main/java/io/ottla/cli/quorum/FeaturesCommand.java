@@ -1,7 +1,5 @@
 package io.ottla.cli.quorum;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.ottla.cli.command.ClientCommand;
 import io.ottla.cli.command.ServerOptions;
 import io.ottla.cli.terminal.ExitCode;
@@ -11,6 +9,8 @@ import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.node.ObjectNode;
 
 @Command(name = "features", description = "Show the metadata level and the levels that each node supports.",
     footer = {"", "Examples:", "  ottla features", "  ottla features upgrade --dry-run", "",
@@ -30,12 +30,12 @@ public final class FeaturesCommand extends ClientCommand {
       console().print(Json.compact(result));
       return ExitCode.OK;
     }
-    console().printErr(feature.path("name").asText() + " is " + feature.path("level").asText());
+    console().printErr(feature.path("name").asString() + " is " + feature.path("level").asString());
     Table table = new Table("NODE", "ROLE", "SUPPORTS");
-    feature.path("nodes").forEach(node -> table.row(node.path("node_id").asText(), node.path("role").asText(),
+    feature.path("nodes").forEach(node -> table.row(node.path("node_id").asString(), node.path("role").asString(),
         node.path("max_level").isNull()
             ? console().wording("no response", "no answer")
-            : node.path("min_level").asText() + " to " + node.path("max_level").asText()));
+            : node.path("min_level").asString() + " to " + node.path("max_level").asString()));
     table.printTo(console());
     return ExitCode.OK;
   }
@@ -52,8 +52,8 @@ public final class FeaturesCommand extends ClientCommand {
     JsonNode before = client.list("/features").path(0).path("level");
     JsonNode feature = client.change("POST", "/features:upgrade", body).json();
     boolean unchanged = feature.path("level").equals(before);
-    console().print(feature.path("name").asText() + (dryRun && !unchanged ? " could be raised to " : " is ")
-        + feature.path("level").asText());
+    console().print(feature.path("name").asString() + (dryRun && !unchanged ? " could be raised to " : " is ")
+        + feature.path("level").asString());
     if (unchanged) {
       console()
           .printErr("The cluster already has this level. `ottla features` shows the levels that each node supports.");

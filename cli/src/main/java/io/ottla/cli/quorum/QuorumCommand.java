@@ -2,8 +2,6 @@ package io.ottla.cli.quorum;
 
 import static io.ottla.cli.terminal.Progress.nowMs;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.ottla.cli.client.ActiveController;
 import io.ottla.cli.client.OutcomeUnknown;
 import io.ottla.cli.client.Reply;
@@ -23,6 +21,8 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.node.ObjectNode;
 
 @Command(name = "quorum", description = "Inspect and change the controller quorum.",
     subcommands = {QuorumStatusCommand.class, QuorumCommand.AddVoter.class, QuorumCommand.RemoveVoter.class,
@@ -32,7 +32,7 @@ import picocli.CommandLine.Parameters;
 public final class QuorumCommand extends CommandGroup {
   private static String voters(JsonNode response) {
     return response.path("voters").valueStream()
-        .map(voter -> voter.path("nodeId").asText() + " (directory " + voter.path("directoryId").asText() + ")")
+        .map(voter -> voter.path("nodeId").asString() + " (directory " + voter.path("directoryId").asString() + ")")
         .collect(Collectors.joining(", ", "voters: ", ""));
   }
 
@@ -150,7 +150,7 @@ public final class QuorumCommand extends CommandGroup {
     }
 
     private static String message(Reply reply) {
-      return reply.json().path("message").asText();
+      return reply.json().path("message").asString();
     }
 
     private static boolean mayAppear(Reply reply) {
@@ -188,7 +188,7 @@ public final class QuorumCommand extends CommandGroup {
       }
       Reply reply = active().post("/raft/v1/transfer", body);
       return report(reply,
-          result -> "leader " + result.path("leaderId").asText() + ", term " + result.path("term").asText());
+          result -> "leader " + result.path("leaderId").asString() + ", term " + result.path("term").asString());
     }
   }
 
@@ -200,9 +200,9 @@ public final class QuorumCommand extends CommandGroup {
     public Integer call() throws InterruptedException {
       Reply reply = active().post("/raft/v1/snapshot", Json.object());
       return report(reply,
-          result -> "snapshot up to index " + result.path("lastIndex").asText() + ", term "
-              + result.path("lastTerm").asText() + ", " + result.path("sizeInBytes").asText() + " bytes, "
-              + result.path("millis").asText() + " ms");
+          result -> "snapshot up to index " + result.path("lastIndex").asString() + ", term "
+              + result.path("lastTerm").asString() + ", " + result.path("sizeInBytes").asString() + " bytes, "
+              + result.path("millis").asString() + " ms");
     }
   }
 }

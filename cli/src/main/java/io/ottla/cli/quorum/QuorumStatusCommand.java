@@ -1,9 +1,5 @@
 package io.ottla.cli.quorum;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.node.ArrayNode;
-import com.fasterxml.jackson.databind.node.MissingNode;
-import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.ottla.cli.client.HttpTransport;
 import io.ottla.cli.client.HttpTransport.Call;
 import io.ottla.cli.client.HttpTransport.Result;
@@ -28,6 +24,10 @@ import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.node.ArrayNode;
+import tools.jackson.databind.node.MissingNode;
+import tools.jackson.databind.node.ObjectNode;
 
 /** Queries every controller, so that a controller that disagrees or is unreachable is visible. */
 @Command(name = "status", description = "Show each controller's term, role and log.",
@@ -124,7 +124,7 @@ public final class QuorumStatusCommand extends BaseCommand implements Callable<I
 
   private static Stream<JsonNode> leaders(List<StatusResponse> responses) {
     return responses.stream().flatMap(response -> Optional.ofNullable(response.report()).stream())
-        .filter(report -> report.path("role").asText().equalsIgnoreCase("leader"));
+        .filter(report -> report.path("role").asString().equalsIgnoreCase("leader"));
   }
 
   private void printJson(List<StatusResponse> responses, Map<URI, JsonNode> recoveries) {
@@ -148,7 +148,7 @@ public final class QuorumStatusCommand extends BaseCommand implements Callable<I
     Console console = console();
     Optional<JsonNode> leader = leader(responses);
     console.print(leader.map(report -> console.coloured(Console.Colour.GOOD,
-        "leader " + report.path("nodeId").asText() + ", term " + report.path("term").asLong()))
+        "leader " + report.path("nodeId").asString() + ", term " + report.path("term").asLong()))
         .orElse(console.coloured(Console.Colour.BAD, "no leader")));
     console.print("");
     Table table = new Table("ID", "CONTROLLER", "ROLE", "TERM", "COMMIT", "APPLIED", "BEHIND");
@@ -160,14 +160,14 @@ public final class QuorumStatusCommand extends BaseCommand implements Callable<I
         table.row("?", name, response.problem(), "-", "-", "-", "-");
       } else {
         long commit = report.path("commitIndex").asLong();
-        table.row(report.path("nodeId").asText(), name,
-            report.path("role").asText(report.path("state").asText()).toLowerCase(Locale.ROOT),
+        table.row(report.path("nodeId").asString(), name,
+            report.path("role").asString(report.path("state").asString()).toLowerCase(Locale.ROOT),
             report.path("term").asLong(), commit, report.path("appliedIndex").asLong(),
             end < 0 ? "-" : Math.max(0, end - commit));
-        String detail = report.path("detail").asText();
+        String detail = report.path("detail").asString();
         if (!detail.isEmpty()) {
           console
-              .printErr("controller " + report.path("nodeId").asText() + " is " + report.path("state").asText() + ": "
+              .printErr("controller " + report.path("nodeId").asString() + " is " + report.path("state").asString() + ": "
                   + detail);
         }
       }
@@ -185,13 +185,13 @@ public final class QuorumStatusCommand extends BaseCommand implements Callable<I
     Table table = new Table("ID", "DIRECTORY", "ADDRESS", "MEMBER", "LAG", "LAST ANSWER");
     for (String kind : List.of("voters", "observers")) {
       for (JsonNode member : leader.path(kind)) {
-        String directory = member.path("directoryId").asText();
-        boolean self = directory.equals(leader.path("directoryId").asText());
+        String directory = member.path("directoryId").asString();
+        boolean self = directory.equals(leader.path("directoryId").asString());
         JsonNode progress = progressOf(leader, directory);
-        table.row(member.path("nodeId").asText(), directory,
-            member.path("host").asText() + ":" + member.path("port").asText(),
+        table.row(member.path("nodeId").asString(), directory,
+            member.path("host").asString() + ":" + member.path("port").asString(),
             kind.substring(0, kind.length() - 1), self ? "-" : lag(progress),
-            self ? "-" : progress.path("lastAckAgeMs").asText("-") + " ms");
+            self ? "-" : progress.path("lastAckAgeMs").asString("-") + " ms");
       }
     }
     table.printTo(console);
@@ -202,7 +202,7 @@ public final class QuorumStatusCommand extends BaseCommand implements Callable<I
 
   private static JsonNode progressOf(JsonNode leader, String directory) {
     for (JsonNode follower : leader.path("followers")) {
-      if (follower.path("directoryId").asText().equals(directory)) {
+      if (follower.path("directoryId").asString().equals(directory)) {
         return follower;
       }
     }
@@ -211,6 +211,6 @@ public final class QuorumStatusCommand extends BaseCommand implements Callable<I
 
   private static String lag(JsonNode progress) {
     int percent = progress.path("snapshotPercent").asInt(-1);
-    return percent < 0 ? progress.path("lag").asText("-") : "snapshot " + percent + " %";
+    return percent < 0 ? progress.path("lag").asString("-") : "snapshot " + percent + " %";
   }
 }

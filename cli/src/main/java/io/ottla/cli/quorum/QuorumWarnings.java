@@ -1,9 +1,9 @@
 package io.ottla.cli.quorum;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
+import tools.jackson.databind.JsonNode;
 
 /** Finds mistakes in the status reports of controllers. */
 public final class QuorumWarnings {
@@ -14,7 +14,7 @@ public final class QuorumWarnings {
 
   /** Returns a warning if the quorum tolerates no failure, although observers could become voters. */
   public static Optional<String> ofObservers(JsonNode leader) {
-    List<String> observers = leader.path("observers").findValuesAsText("nodeId");
+    List<String> observers = leader.path("observers").findValuesAsString("nodeId");
     int voters = leader.path("voters").size();
     return voters >= SAFE_VOTERS || observers.isEmpty() ? Optional.empty()
         : Optional.of("warning: the quorum has only " + (voters == 1 ? "1 voter" : voters + " voters")
@@ -24,7 +24,7 @@ public final class QuorumWarnings {
   /** Returns an error if two controllers lead separate quorums. A deposed leader shares voters with its successor. */
   static Optional<String> ofLeaders(List<JsonNode> leaders) {
     return leaders.stream().flatMap(one -> leaders.stream().filter(other -> areRivals(one, other))
-        .map(other -> "ottla: controllers " + one.path("nodeId").asText() + " and " + other.path("nodeId").asText()
+        .map(other -> "ottla: controllers " + one.path("nodeId").asString() + " and " + other.path("nodeId").asString()
             + " both lead a quorum; stop all nodes, and repeat the recovery (see docs/guides/quorum-recovery.md)"))
         .findFirst();
   }

@@ -86,9 +86,9 @@ final class RecoverCommand extends BaseCommand implements Callable<Integer> {
     try {
       List<URI> urls = controllers.urls(context());
       return QuorumStatusCommand.reports(controllers.transport(context()), urls).stream()
-          .filter(report -> report.path("state").asText().equals("RUNNING"))
+          .filter(report -> report.path("state").asString().equals("RUNNING"))
           .map(report -> report.path("nodeId").asInt() + "," + report.path("commitIndex").asLong() + ","
-              + report.path("clusterId").asText())
+              + report.path("clusterId").asString())
           .toList();
     } catch (CommandFailure e) {
       return List.of(); // A recovery must also work without the controllers' addresses and secret.

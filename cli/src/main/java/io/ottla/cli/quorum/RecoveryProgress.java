@@ -1,9 +1,9 @@
 package io.ottla.cli.quorum;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import io.ottla.cli.terminal.Console;
 import io.ottla.cli.terminal.Table;
 import java.util.stream.Collectors;
+import tools.jackson.databind.JsonNode;
 
 /** Prints the progress of an unfinished quorum recovery. */
 final class RecoveryProgress {
@@ -19,12 +19,12 @@ final class RecoveryProgress {
       console.print("brokers that are not in service or have not reported: "
           + list(recovery.path("missingBrokers"), Integer.MAX_VALUE));
     }
-    recovery.path("newerCopies").forEach(message -> console.printErr("warning: " + message.asText()));
+    recovery.path("newerCopies").forEach(message -> console.printErr("warning: " + message.asString()));
     if (!recovery.path("waiting").isEmpty()) {
       Table table = new Table("TOPIC WITHOUT A LEADER", "PARTITIONS", "REASON");
       for (JsonNode one : recovery.path("waiting")) {
-        table.row(one.path("topic").asText(), list(one.path("partitions"), MAX_PARTITIONS),
-            one.path("reason").asText());
+        table.row(one.path("topic").asString(), list(one.path("partitions"), MAX_PARTITIONS),
+            one.path("reason").asString());
       }
       console.print("");
       table.printTo(console);
@@ -32,7 +32,7 @@ final class RecoveryProgress {
     if (!recovery.path("keptLogs").isEmpty()) {
       Table table = new Table("TOPIC OF KEPT LOGS", "TOPIC ID", "BROKER", "PARTITIONS");
       for (JsonNode one : recovery.path("keptLogs")) {
-        table.row(one.path("topic").asText(), one.path("topicId").asText(), one.path("brokerId").asText(),
+        table.row(one.path("topic").asString(), one.path("topicId").asString(), one.path("brokerId").asString(),
             list(one.path("partitions"), MAX_PARTITIONS));
       }
       console.print("");
@@ -43,7 +43,7 @@ final class RecoveryProgress {
   }
 
   private static String list(JsonNode numbers, int limit) {
-    String shown = numbers.valueStream().limit(limit).map(JsonNode::asText).collect(Collectors.joining(","));
+    String shown = numbers.valueStream().limit(limit).map(JsonNode::asString).collect(Collectors.joining(","));
     return numbers.size() > limit ? shown + " and " + (numbers.size() - limit) + " more" : shown;
   }
 }

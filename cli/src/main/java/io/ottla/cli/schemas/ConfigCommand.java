@@ -1,7 +1,5 @@
 package io.ottla.cli.schemas;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.ottla.cli.client.Registry;
 import io.ottla.cli.client.Reply;
 import io.ottla.cli.terminal.CommandFailure;
@@ -12,6 +10,8 @@ import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.node.ObjectNode;
 
 @Command(name = "config",
     description = "Show or change the compatibility settings and the mode of a subject or, without a subject, the "
@@ -118,7 +118,7 @@ final class ConfigCommand extends RegistryCommand {
     }
     effective.set("mode", registry.get(path("mode") + "?defaultToGlobal=true").path("mode"));
     Table table = new Table("COMPATIBILITY", "POLICY", "NORMALIZE", "MODE")
-        .row(effective.valueStream().map(JsonNode::asText).toArray());
+        .row(effective.valueStream().map(JsonNode::asString).toArray());
     print(effective, String.join("\n", table.lines()));
   }
 

@@ -1,6 +1,5 @@
 package io.ottla.cli.schemas;
 
-import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.ottla.cli.client.ClusterClient;
 import io.ottla.cli.client.Registry;
 import io.ottla.cli.command.ClientCommand;
@@ -25,6 +24,7 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
+import tools.jackson.databind.node.ObjectNode;
 
 @Command(name = "import",
     description = "Copy another schema registry with its ids, soft-deleted versions and configs. Run the command again "

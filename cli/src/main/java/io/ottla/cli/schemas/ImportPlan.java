@@ -1,7 +1,5 @@
 package io.ottla.cli.schemas;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.ottla.cli.schemas.RegistryCopy.Settings;
 import io.ottla.cli.schemas.RegistryCopy.Subject;
 import io.ottla.cli.schemas.RegistryImport.Purpose;
@@ -23,6 +21,8 @@ import java.util.OptionalLong;
 import java.util.Set;
 import java.util.function.BiPredicate;
 import java.util.stream.Collectors;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.node.ObjectNode;
 
 /**
  * The difference between two registries, as the ordered changes that copy the source into the target. It is computed

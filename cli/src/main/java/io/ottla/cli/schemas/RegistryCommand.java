@@ -1,6 +1,5 @@
 package io.ottla.cli.schemas;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import io.ottla.cli.client.Registry;
 import io.ottla.cli.command.ClientCommand;
 import io.ottla.cli.terminal.CommandFailure;
@@ -8,6 +7,7 @@ import io.ottla.cli.terminal.ExitCode;
 import io.ottla.cli.terminal.Json;
 import java.time.Duration;
 import picocli.CommandLine.Option;
+import tools.jackson.databind.JsonNode;
 
 /** A command that sends a few requests to the cluster's schema registry. */
 abstract class RegistryCommand extends ClientCommand {

@@ -1,8 +1,5 @@
 package io.ottla.cli.schemas;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.node.ArrayNode;
-import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.ottla.cli.schemas.SchemaVersion.VersionKey;
 import io.ottla.cli.terminal.CommandFailure;
 import io.ottla.cli.terminal.Console;
@@ -21,6 +18,9 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.node.ArrayNode;
+import tools.jackson.databind.node.ObjectNode;
 
 /**
  * A snapshot of a schema registry: its subjects, their versions including the soft-deleted ones, and its settings.
@@ -45,7 +45,7 @@ public record RegistryCopy(long nextId, Settings global, SortedMap<String, Subje
 
     private static Settings of(JsonNode json) {
       return new Settings(json.path("config") instanceof ObjectNode config ? config : Json.object(),
-          json.path("mode").asText(""), false);
+          json.path("mode").asString(""), false);
     }
 
     private boolean isEmpty() {
@@ -69,7 +69,7 @@ public record RegistryCopy(long nextId, Settings global, SortedMap<String, Subje
     json.path("schemas").forEach(one -> schemas.put(one.path("id").asInt(), SchemaVersion.of("", one, false)));
     SortedMap<String, Subject> subjects = new TreeMap<>();
     for (JsonNode subject : json.path("subjects")) {
-      String name = subject.path("subject").asText();
+      String name = subject.path("subject").asString();
       NavigableMap<Integer, SchemaVersion> versions = new TreeMap<>();
       for (JsonNode version : subject.path("versions")) {
         VersionKey key = new VersionKey(name, version.path("version").asInt());

@@ -1,6 +1,5 @@
 package io.ottla.cli.schemas;
 
-import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.ottla.cli.client.ClusterClient;
 import io.ottla.cli.client.Registry;
 import io.ottla.cli.client.Reply;
@@ -13,6 +12,7 @@ import java.util.Collection;
 import java.util.List;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
+import tools.jackson.databind.node.ObjectNode;
 
 /**
  * Copies a registry into the cluster with its ids. It needs no change of a mode, so clients can use the registry
@@ -119,7 +119,7 @@ public final class RegistryImport {
   private boolean add(SchemaVersion version) {
     String path = Registry.subjectPath(version.key().subject()) + "/versions?force=true" + AS_IS;
     ObjectNode body = version.toImport();
-    if (body.path("schemaType").asText().equals("PROTOBUF")) {
+    if (body.path("schemaType").asString().equals("PROTOBUF")) {
       body.put("origin", origin);
     }
     return accepted(registry.write("POST", path, body),

@@ -1,7 +1,5 @@
 package io.ottla.cli.schemas;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.ottla.cli.client.ClusterClient;
 import io.ottla.cli.client.Registry;
 import io.ottla.cli.client.Reply;
@@ -22,6 +20,8 @@ import java.util.TreeSet;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.stream.Gatherers;
 import org.jspecify.annotations.Nullable;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.node.ObjectNode;
 
 /**
  * Reads the source of an import while it stays in use, with GET requests only. Unless the source is an Ottla broker,
@@ -87,7 +87,7 @@ final class RegistryReader {
   private Set<String> names() {
     Set<String> names = new TreeSet<>();
     JsonNode page = array(registry.get("/subjects?deleted=true"));
-    while (names.addAll(page.valueStream().map(JsonNode::asText).toList())) {
+    while (names.addAll(page.valueStream().map(JsonNode::asString).toList())) {
       page = array(registry.get("/subjects?deleted=true&offset=" + names.size()));
     }
     return names;
@@ -113,7 +113,7 @@ final class RegistryReader {
 
   private static SchemaVersion version(String subject, int number, JsonNode json, boolean deleted) {
     SchemaVersion version = SchemaVersion.of(subject, json, deleted);
-    if (version.key().version() != number || !json.path("id").isInt() || !json.path("schema").isTextual()) {
+    if (version.key().version() != number || !json.path("id").isInt() || !json.path("schema").isString()) {
       throw new CommandFailure(ExitCode.FAILED,
           "the response for version " + number + " of " + subject + " lacks its version, id or schema");
     }
@@ -137,7 +137,7 @@ final class RegistryReader {
     Reply reply = registry.read(Registry.settingPath("config", subject));
     if (!NOT_IMPLEMENTED.contains(reply.status())) {
       registry.checked(reply).forEachEntry((name, value) -> {
-        if (!value.isNull() && !(value.isContainerNode() && value.isEmpty())) {
+        if (!value.isNull() && !(value.isContainer() && value.isEmpty())) {
           config.set(name.equals("compatibilityLevel") ? "compatibility" : name, value);
         }
       });

@@ -1,9 +1,9 @@
 package io.ottla.cli.schemas;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.ottla.cli.terminal.Json;
 import java.util.List;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.node.ObjectNode;
 
 /**
  * One version of a subject.
@@ -22,11 +22,11 @@ public record SchemaVersion(VersionKey key, int id, String guid, boolean deleted
 
   /** Converts a version object of the registry's API, or the result of {@link #schemaJson}. */
   static SchemaVersion of(String subject, JsonNode json, boolean deleted) {
-    ObjectNode body = Json.object().put("schemaType", json.path("schemaType").asText("AVRO"))
-        .put("schema", json.path("schema").asText());
+    ObjectNode body = Json.object().put("schemaType", json.path("schemaType").asString("AVRO"))
+        .put("schema", json.path("schema").asString());
     for (JsonNode reference : json.path("references")) {
-      body.withArrayProperty("references").addObject().put("name", reference.path("name").asText())
-          .put("subject", reference.path("subject").asText()).put("version", reference.path("version").asInt());
+      body.withArrayProperty("references").addObject().put("name", reference.path("name").asString())
+          .put("subject", reference.path("subject").asString()).put("version", reference.path("version").asInt());
     }
     for (String name : List.of("metadata", "ruleSet")) {
       if (!json.path(name).isEmpty()) {
@@ -34,12 +34,12 @@ public record SchemaVersion(VersionKey key, int id, String guid, boolean deleted
       }
     }
     return new SchemaVersion(new VersionKey(subject, json.path("version").asInt()), json.path("id").asInt(),
-        json.path("guid").asText(""), deleted, body);
+        json.path("guid").asString(""), deleted, body);
   }
 
   List<VersionKey> references() {
     return body.path("references").valueStream()
-        .map(one -> new VersionKey(one.path("subject").asText(), one.path("version").asInt())).toList();
+        .map(one -> new VersionKey(one.path("subject").asString(), one.path("version").asInt())).toList();
   }
 
   /** Returns the body of the request that imports this version. */

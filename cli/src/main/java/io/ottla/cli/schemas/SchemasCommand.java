@@ -1,8 +1,5 @@
 package io.ottla.cli.schemas;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.node.ArrayNode;
-import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.ottla.cli.client.ClusterClient;
 import io.ottla.cli.client.Registry;
 import io.ottla.cli.client.Reply;
@@ -23,6 +20,9 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.node.ArrayNode;
+import tools.jackson.databind.node.ObjectNode;
 
 @Command(name = "schemas", description = "Manage the Avro, Protobuf and JSON schemas in the schema registry.",
     subcommands = {SchemasCommand.ListSubjects.class, SchemasCommand.Get.class, SchemasCommand.Register.class,
@@ -43,8 +43,8 @@ public final class SchemasCommand extends CommandGroup {
       ArrayNode result = Json.array();
       Table table = new Table("SUBJECT", "VERSION", "ID", "TYPE", "STATE");
       for (JsonNode version : subject == null ? latestVersions() : versionsOf(subject)) {
-        String name = version.path("subject").asText();
-        String type = version.path("schemaType").asText("AVRO");
+        String name = version.path("subject").asString();
+        String type = version.path("schemaType").asString("AVRO");
         table.row(name, version.path("version"), version.path("id"), type, isDeleted(version) ? "deleted" : "live");
         result.addObject().put("subject", name).put("version", version.path("version").asInt())
             .put("id", version.path("id").asInt()).put("schemaType", type).put("deleted", isDeleted(version));
@@ -57,7 +57,7 @@ public final class SchemasCommand extends CommandGroup {
     private Collection<JsonNode> latestVersions() {
       Map<String, JsonNode> latest = new LinkedHashMap<>();
       for (JsonNode version : registry().get(deleted ? "/schemas?deleted=true" : "/schemas?latestOnly=true")) {
-        latest.merge(version.path("subject").asText(), version,
+        latest.merge(version.path("subject").asString(), version,
             (earlier, later) -> isDeleted(later) && !isDeleted(earlier) ? earlier : later);
       }
       return latest.values();
@@ -66,7 +66,7 @@ public final class SchemasCommand extends CommandGroup {
     private List<JsonNode> versionsOf(String name) {
       List<JsonNode> versions = registry()
           .get("/schemas?deleted=" + deleted + "&subjectPrefix=" + ClusterClient.segment(name)).valueStream()
-          .filter(version -> version.path("subject").asText().equals(name)).toList();
+          .filter(version -> version.path("subject").asString().equals(name)).toList();
       if (versions.isEmpty()) {
         throw new CommandFailure(ExitCode.NOT_FOUND, "subject " + name + " does not exist",
             "`ottla schemas list --deleted` shows the subjects");
@@ -100,7 +100,7 @@ public final class SchemasCommand extends CommandGroup {
       String path = subject == null ? "/schemas/ids/" + id
           : Registry.subjectPath(subject) + versionPath(version == null ? "latest" : version) + "?deleted=" + deleted;
       JsonNode schema = registry().get(path);
-      print(schema, schema.path("schema").asText().stripTrailing());
+      print(schema, schema.path("schema").asString().stripTrailing());
       return ExitCode.OK;
     }
   }
@@ -120,7 +120,7 @@ public final class SchemasCommand extends CommandGroup {
           Registry.subjectPath(schema.subject()) + "/versions" + schema.normalization("?"));
       ObjectNode result = Json.object().put("subject", schema.subject())
           .put("version", registered.path("version").asInt()).put("id", registered.path("id").asInt())
-          .put("guid", registered.path("guid").asText());
+          .put("guid", registered.path("guid").asString());
       print(result, schema.subject() + ": version " + result.path("version") + ", id " + result.path("id"));
       return ExitCode.OK;
     }
@@ -144,7 +144,7 @@ public final class SchemasCommand extends CommandGroup {
       JsonNode result = schema.post(console(), registry(), path);
       boolean compatible = result.path("is_compatible").asBoolean();
       print(result, (compatible ? "compatible with " : "incompatible with ") + schema.subject()
-          + result.path("messages").valueStream().map(one -> "\n  " + RegistryImport.printable(one.asText()))
+          + result.path("messages").valueStream().map(one -> "\n  " + RegistryImport.printable(one.asString()))
               .collect(Collectors.joining()));
       return compatible ? ExitCode.OK : ExitCode.CONFLICT;
     }
@@ -184,7 +184,7 @@ public final class SchemasCommand extends CommandGroup {
       JsonNode versions = deleted.isArray() ? deleted : Json.array().add(deleted);
       print(Json.object().put("subject", subject).put("permanent", permanent).set("versions", versions),
           (permanent ? "permanently deleted" : "soft-deleted") + (versions.size() == 1 ? " version " : " versions ")
-              + versions.valueStream().map(JsonNode::asText).collect(Collectors.joining(", ")) + " of " + subject);
+              + versions.valueStream().map(JsonNode::asString).collect(Collectors.joining(", ")) + " of " + subject);
       return ExitCode.OK;
     }
   }

@@ -1,6 +1,5 @@
 package io.ottla.cli.storage;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import io.ottla.cli.client.ClusterClient;
 import io.ottla.cli.command.ClientCommand;
 import io.ottla.cli.terminal.ByteSizes;
@@ -16,6 +15,7 @@ import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
+import tools.jackson.databind.JsonNode;
 
 @Command(name = "status", description = "Show the local and remote sizes, the upload lag and the bucket's errors.",
     footer = {"", "Examples:", "  ottla storage status", "  ottla storage status orders",
@@ -44,7 +44,7 @@ final class StorageStatusCommand extends ClientCommand {
     } else {
       console().print("tiered storage is disabled, because no broker has remote.storage.url");
     }
-    status.path("problems").forEach(problem -> console().print("error: " + problem.asText()));
+    status.path("problems").forEach(problem -> console().print("error: " + problem.asString()));
     if (topic == null) {
       printTopics(status.path("topics"));
     } else {
@@ -56,12 +56,12 @@ final class StorageStatusCommand extends ClientCommand {
   private void printCluster(JsonNode status) {
     Table table = new Table("BROKER", "BUCKET");
     for (JsonNode broker : status.path("brokers")) {
-      String state = broker.path("bucket_state").asText();
+      String state = broker.path("bucket_state").asString();
       table.row(broker.path("broker_id").asInt(), BUCKET_STATES.getOrDefault(state, state));
     }
     table.printTo(console());
     status.path("brokers").forEach(broker -> broker.path("errors").forEach(
-        error -> console().print("error: broker " + broker.path("broker_id").asInt() + ": " + error.asText())));
+        error -> console().print("error: broker " + broker.path("broker_id").asInt() + ": " + error.asString())));
     JsonNode age = status.path("checkpoint_age_ms");
     console().print("checkpoint: " + (age.isNumber() ? duration(age) + " old" : "none is known"));
     printPositions(status.path("positions_age_ms"), status.path("positions_held_by"));
@@ -69,15 +69,15 @@ final class StorageStatusCommand extends ClientCommand {
       console().print("topics whose objects await deletion: " + status.path("pending_deletions").asInt());
     }
     status.path("sources").forEach(source -> console().print("restored from cluster "
-        + source.path("cluster_id").asText()
+        + source.path("cluster_id").asString()
         + (source.path("is_adopted").asBoolean() ? " (adopted)" : " (not adopted)")));
   }
 
   private void printPositions(JsonNode age, JsonNode heldBy) {
-    if (age.isNumber() || heldBy.isTextual()) {
+    if (age.isNumber() || heldBy.isString()) {
       console().print("group offsets and queue positions for a restore: "
           + (age.isNumber() ? duration(age) + " old" : "none yet")
-          + (heldBy.isTextual() ? "; newer ones await the upload of " + heldBy.asText() : ""));
+          + (heldBy.isString() ? "; newer ones await the upload of " + heldBy.asString() : ""));
     }
   }
 
@@ -85,11 +85,11 @@ final class StorageStatusCommand extends ClientCommand {
     List<JsonNode> remote = topics.valueStream().filter(one -> !isLocal(one)).toList();
     if (!remote.isEmpty()) {
       Table table = new Table("TOPIC", "MODE", "STATE", "LOCAL", "REMOTE", "UPLOAD LAG");
-      remote.forEach(one -> table.row(one.path("topic_name").asText(), word(one.path("mode")), word(one.path("state")),
+      remote.forEach(one -> table.row(one.path("topic_name").asString(), word(one.path("mode")), word(one.path("state")),
           size(one.path("local_bytes")), size(one.path("remote_bytes")), duration(one.path("upload_lag_ms"))));
       console().print("");
       table.printTo(console());
-      remote.forEach(one -> printError("topic " + one.path("topic_name").asText(), one));
+      remote.forEach(one -> printError("topic " + one.path("topic_name").asString(), one));
     }
     printLocal(topics.valueStream());
   }
@@ -109,7 +109,7 @@ final class StorageStatusCommand extends ClientCommand {
   }
 
   private void printLocal(Stream<JsonNode> topics) {
-    String names = topics.filter(StorageStatusCommand::isLocal).map(one -> one.path("topic_name").asText())
+    String names = topics.filter(StorageStatusCommand::isLocal).map(one -> one.path("topic_name").asString())
         .collect(Collectors.joining(", "));
     if (!names.isEmpty()) {
       console().print("not in the bucket, so a restore creates them empty: " + names);
@@ -117,21 +117,21 @@ final class StorageStatusCommand extends ClientCommand {
   }
 
   private void printError(String subject, JsonNode row) {
-    if (row.path("last_error").isTextual()) {
-      console().print("error: " + subject + ": " + row.path("last_error").asText());
+    if (row.path("last_error").isString()) {
+      console().print("error: " + subject + ": " + row.path("last_error").asString());
     }
   }
 
   private static boolean isLocal(JsonNode described) {
-    return described.path("mode").asText().equals("LOCAL");
+    return described.path("mode").asString().equals("LOCAL");
   }
 
   private static String word(JsonNode constant) {
-    return constant.asText().toLowerCase(Locale.ROOT).replace('_', ' ');
+    return constant.asString().toLowerCase(Locale.ROOT).replace('_', ' ');
   }
 
   private static String number(JsonNode value) {
-    return value.isNumber() ? value.asText() : "-";
+    return value.isNumber() ? value.asString() : "-";
   }
 
   private static String size(JsonNode bytes) {

@@ -1,6 +1,5 @@
 package io.ottla.cli.topics;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import io.ottla.cli.client.ClusterClient;
 import io.ottla.cli.client.QueueAddress;
 import io.ottla.cli.client.QueueClient;
@@ -8,6 +7,7 @@ import io.ottla.cli.client.Reply;
 import io.ottla.cli.terminal.CommandFailure;
 import java.util.ArrayList;
 import java.util.List;
+import tools.jackson.databind.JsonNode;
 
 /** Describes how a change of a topic affects the queues and subscriptions that the user may describe. */
 final class DependentQueues {
@@ -23,10 +23,10 @@ final class DependentQueues {
     try {
       for (QueueClient.Kind kind : QueueClient.Kind.values()) {
         for (JsonNode queue : new QueueClient(client, kind).list()) {
-          String name = kind.label() + " " + QueueAddress.printable(queue.path("name").asText());
-          if (topic.equals(queue.path("topic").textValue())) {
+          String name = kind.label() + " " + QueueAddress.printable(queue.path("name").asString());
+          if (topic.equals(queue.path("topic").stringValue(null))) {
             deleted.add(name);
-          } else if (topic.equals(queue.path("dead_letter_topic").textValue())) {
+          } else if (topic.equals(queue.path("dead_letter_topic").stringValue(null))) {
             stopped.add(name);
           }
         }
@@ -46,9 +46,9 @@ final class DependentQueues {
       Reply reply = client.read("/" + kind.plural(), ClusterClient.JSON);
       if (reply.ok()) { // otherwise, only the broker checks for a backlog
         reply.json().path(kind.plural()).valueStream()
-            .filter(queue -> topic.equals(queue.path("topic").textValue())
-                && queue.path(QueueClient.ORDERING).asText().equals("key"))
-            .forEach(queue -> ordered.add(kind.label() + " " + QueueAddress.printable(queue.path("name").asText())));
+            .filter(queue -> topic.equals(queue.path("topic").stringValue(null))
+                && queue.path(QueueClient.ORDERING).asString().equals("key"))
+            .forEach(queue -> ordered.add(kind.label() + " " + QueueAddress.printable(queue.path("name").asString())));
       }
     }
     return ordered.isEmpty() ? ""

@@ -1,8 +1,5 @@
 package io.ottla.cli.topics;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.node.ArrayNode;
-import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.ottla.cli.client.HeldBack;
 import io.ottla.cli.client.Maintenance;
 import io.ottla.cli.client.Topics;
@@ -30,6 +27,9 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.node.ArrayNode;
+import tools.jackson.databind.node.ObjectNode;
 
 @Command(name = "topics", description = "Create, list, describe, change and delete topics.",
     subcommands = {TopicsCommand.Create.class, TopicsCommand.ListTopics.class, TopicsCommand.Describe.class,
@@ -201,7 +201,7 @@ public final class TopicsCommand extends CommandGroup {
       }
       Table settings = new Table("SETTING", "VALUE");
       described.path("configs").properties()
-          .forEach(config -> settings.row(config.getKey(), config.getValue().asText()));
+          .forEach(config -> settings.row(config.getKey(), config.getValue().asString()));
       settings.printTo(console);
     }
 

@@ -1,7 +1,5 @@
 package io.ottla.cli.topics;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.node.ArrayNode;
 import io.ottla.cli.client.ClusterClient;
 import io.ottla.cli.client.Maintenance;
 import io.ottla.cli.client.Maintenance.Partition;
@@ -24,6 +22,8 @@ import picocli.CommandLine.ArgGroup;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.node.ArrayNode;
 
 @Command(name = "delete-records",
     description = "Delete a topic's oldest records, up to an offset. Asks for the topic's name unless --yes is given.",

@@ -1,7 +1,5 @@
 package io.ottla.cli.topics;
 
-import com.fasterxml.jackson.databind.node.ObjectNode;
-import com.fasterxml.jackson.databind.util.RawValue;
 import io.ottla.cli.client.Schemas;
 import io.ottla.cli.command.ClientCommand;
 import io.ottla.cli.terminal.CommandFailure;
@@ -13,6 +11,8 @@ import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
+import tools.jackson.databind.node.ObjectNode;
+import tools.jackson.databind.util.RawValue;
 
 @Command(name = "schema", description = "Print, set or delete the JSON Schema that a topic's values must match.",
     footer = {"", "Examples:", "  ottla topics schema orders --set order.schema.json", "  ottla topics schema orders",

@@ -1,10 +1,10 @@
 package io.ottla.cli.transactions;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import io.ottla.cli.client.ClusterClient;
 import io.ottla.cli.client.Reply;
 import io.ottla.cli.terminal.CommandFailure;
 import io.ottla.cli.terminal.ExitCode;
+import tools.jackson.databind.JsonNode;
 
 /** A client of the REST endpoints that list, describe and abort transactions. */
 final class TransactionClient {

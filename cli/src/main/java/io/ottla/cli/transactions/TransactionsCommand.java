@@ -1,6 +1,5 @@
 package io.ottla.cli.transactions;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import io.ottla.cli.command.ClientCommand;
 import io.ottla.cli.command.CommandGroup;
 import io.ottla.cli.command.Durations;
@@ -16,6 +15,7 @@ import java.util.TreeMap;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
+import tools.jackson.databind.JsonNode;
 
 @Command(name = "transactions", description = "List, describe and abort transactions.",
     subcommands = {TransactionsCommand.ListTransactions.class, TransactionsCommand.Describe.class,
@@ -31,7 +31,7 @@ public final class TransactionsCommand extends CommandGroup {
   private static Table table(Iterable<JsonNode> transactions) {
     Table table = new Table("ID", "STATE", "AGE", "TIMEOUT", "PRODUCER", "EPOCH");
     for (JsonNode one : transactions) {
-      table.row(printable(one.path("transactional_id").asText()), one.path("state").asText(), age(one.path("age_ms")),
+      table.row(printable(one.path("transactional_id").asString()), one.path("state").asString(), age(one.path("age_ms")),
           Durations.format(one.path("timeout_ms").asLong()), one.path("producer_id").asLong(),
           one.path("producer_epoch").asInt());
     }
@@ -95,7 +95,7 @@ public final class TransactionsCommand extends CommandGroup {
       table(List.of(found)).printTo(console());
       Map<String, List<String>> partitions = new TreeMap<>();
       found.path("partitions").forEach(one -> partitions
-          .computeIfAbsent(one.path("topic").asText(), _ -> new ArrayList<>()).add(one.path("partition").asText()));
+          .computeIfAbsent(one.path("topic").asString(), _ -> new ArrayList<>()).add(one.path("partition").asString()));
       if (!partitions.isEmpty()) {
         Table table = new Table("TOPIC", "PARTITIONS");
         partitions.forEach((topic, numbers) -> table.row(topic, String.join(",", numbers)));
@@ -104,7 +104,7 @@ public final class TransactionsCommand extends CommandGroup {
       }
       if (!found.path("groups").isEmpty()) {
         Table table = new Table("GROUP");
-        found.path("groups").forEach(group -> table.row(printable(group.asText())));
+        found.path("groups").forEach(group -> table.row(printable(group.asString())));
         console().print("");
         table.printTo(console());
       }

@@ -1,9 +1,9 @@
 package io.ottla.cli.work;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import java.time.Duration;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
+import tools.jackson.databind.JsonNode;
 
 /**
  * The settings of a queue that a worker depends on.
@@ -17,7 +17,7 @@ record Policy(String topic, Duration lease, int maxDeliveries, boolean hasDelay,
   private static final int BACKOFF_FACTOR = 4;
 
   static Policy of(JsonNode description) {
-    return new Policy(description.path("topic").asText(), Duration.ofMillis(description.path("lease_ms").asLong()),
+    return new Policy(description.path("topic").asString(), Duration.ofMillis(description.path("lease_ms").asLong()),
         description.path("max_deliveries").asInt(Integer.MAX_VALUE),
         description.path("retry_delay_ms").asLong() > 0 || !description.path("retry_ms").isEmpty(),
         description.hasNonNull("dead_letter_topic"));

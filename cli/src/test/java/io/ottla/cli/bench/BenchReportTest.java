@@ -3,7 +3,6 @@ package io.ottla.cli.bench;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.within;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import io.ottla.cli.bench.BenchReport.Work;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -11,6 +10,7 @@ import java.util.Map;
 import java.util.SequencedMap;
 import org.HdrHistogram.Histogram;
 import org.junit.jupiter.api.Test;
+import tools.jackson.databind.JsonNode;
 
 /** What a run says of itself, to people and to scripts. */
 class BenchReportTest {
@@ -52,7 +52,7 @@ class BenchReportTest {
   @Test
   void theJsonHasEveryFigureByName() {
     JsonNode row = report("Ottla", 60, 20, 30).json().path("rows").path(0);
-    assertThat(row.path("work").asText()).isEqualTo("produce, 100 records");
+    assertThat(row.path("work").asString()).isEqualTo("produce, 100 records");
     assertThat(row.path("connections").asInt()).isEqualTo(4);
     assertThat(row.path("requests").asLong()).isEqualTo(110);
     assertThat(row.path("records").asLong()).isEqualTo(11_000);

@@ -3,10 +3,6 @@ package io.ottla.cli.consume;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import com.fasterxml.jackson.core.JsonGenerator;
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.node.ArrayNode;
-import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.ottla.cli.client.Reply;
 import io.ottla.cli.terminal.CommandFailure;
 import io.ottla.cli.terminal.Json;
@@ -22,6 +18,10 @@ import java.util.List;
 import java.util.Map;
 import java.util.Random;
 import org.junit.jupiter.api.Test;
+import tools.jackson.core.JsonGenerator;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.node.ArrayNode;
+import tools.jackson.databind.node.ObjectNode;
 
 /** Compares the streaming parser and the formatter with a reference that uses Jackson's tree and generator. */
 final class RecordLineTest {
@@ -129,38 +129,38 @@ final class RecordLineTest {
     StringWriter line = new StringWriter();
     try (JsonGenerator json = Json.mapper().createGenerator(line)) {
       json.writeStartObject();
-      json.writeStringField("topic", fetched.path("topic").asText());
-      json.writeNumberField("partition", fetched.path("partition").asInt());
-      json.writeNumberField("offset", fetched.path("offset").asLong());
+      json.writeStringProperty("topic", fetched.path("topic").asString());
+      json.writeNumberProperty("partition", fetched.path("partition").asInt());
+      json.writeNumberProperty("offset", fetched.path("offset").asLong());
       if (fetched.has("timestamp"))
-        json.writeNumberField("timestamp", fetched.path("timestamp").asLong());
+        json.writeNumberProperty("timestamp", fetched.path("timestamp").asLong());
       reference(json, "key", fetched.path("key"));
       reference(json, "value", fetched.path("value"));
       JsonNode headers = fetched.path("headers").deepCopy();
       for (JsonNode header : headers) {
-        if (header.path("value").isTextual() && !Utf8.isValid(header.path("value").binaryValue()))
+        if (header.path("value").isString() && !Utf8.isValid(header.path("value").binaryValue()))
           ((ObjectNode) header).put("value_encoding", "base64");
       }
       if (!headers.isEmpty())
-        json.writeObjectField("headers", headers);
+        json.writePOJOProperty("headers", headers);
       json.writeEndObject();
     }
     return line + "\n";
   }
 
   private static void reference(JsonGenerator json, String field, JsonNode base64) throws IOException {
-    if (!base64.isTextual()) {
-      json.writeNullField(field);
+    if (!base64.isString()) {
+      json.writeNullProperty(field);
       return;
     }
-    byte[] bytes = Base64.getDecoder().decode(base64.asText());
+    byte[] bytes = Base64.getDecoder().decode(base64.asString());
     StoredAs kind = StoredAs.of(bytes);
     if (kind == StoredAs.JSON) {
-      json.writeFieldName(field);
+      json.writeName(field);
       json.writeRawValue(new String(bytes, StandardCharsets.UTF_8));
     } else {
-      json.writeStringField(field, kind == StoredAs.TEXT ? new String(bytes, StandardCharsets.UTF_8) : base64.asText());
-      json.writeStringField(field + "_encoding", kind.encoding());
+      json.writeStringProperty(field, kind == StoredAs.TEXT ? new String(bytes, StandardCharsets.UTF_8) : base64.asString());
+      json.writeStringProperty(field + "_encoding", kind.encoding());
     }
   }
 }

@@ -6,7 +6,6 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.ottla.cli.Cli;
 import io.ottla.cli.Cli.Outcome;
 import io.ottla.cli.local.NodeProbe.NodeStatus;
-import io.ottla.cli.Cli;
 import io.ottla.cli.terminal.CommandFailure;
 import io.ottla.cli.terminal.ExitCode;
 import io.ottla.cli.terminal.Json;
@@ -173,9 +172,9 @@ class LocalClusterTest {
     Outcome outcome = new Cli(root).run("status", "--json", "--data-dir", root.toString());
     assertThat(outcome.exitCode()).isZero();
     var nodes = Json.parse(outcome.out().getBytes(StandardCharsets.UTF_8)).path("nodes");
-    assertThat(nodes.findValuesAsText("state")).containsExactly("ready", "ready", "stopped");
+    assertThat(nodes.findValuesAsString("state")).containsExactly("ready", "ready", "stopped");
     assertThat(nodes.get(0).path("clientUrl").isNull()).isTrue();
-    assertThat(nodes.get(1).path("roles").get(0).asText()).isEqualTo("broker");
+    assertThat(nodes.get(1).path("roles").get(0).asString()).isEqualTo("broker");
     assertThat(nodes.get(1).path("pid").asLong()).isPositive();
     assertThat(nodes.get(2).path("pid").isNull()).isTrue();
     assertThat(new Cli(root).run("status", "--data-dir", root.toString()).lines()).hasSize(5);
@@ -183,7 +182,7 @@ class LocalClusterTest {
 
   private List<String> kafkaAddresses() throws IOException {
     String status = new Cli(root).run("status", "--json", "--data-dir", root.toString()).out();
-    return Json.parse(status.getBytes(StandardCharsets.UTF_8)).findValuesAsText("kafkaAddress");
+    return Json.parse(status.getBytes(StandardCharsets.UTF_8)).findValuesAsString("kafkaAddress");
   }
 
   @Test

@@ -2,10 +2,10 @@ package io.ottla.cli.mirrors;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.ottla.cli.terminal.Json;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import tools.jackson.databind.node.ObjectNode;
 
 class AclSupportTest {
   private static ObjectNode acl(String changes) {

@@ -2,7 +2,6 @@ package io.ottla.cluster.ageing;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import io.ottla.cli.client.HttpTransport.Result;
 import io.ottla.cli.client.Reply;
 import io.ottla.cluster.kafka.clients.WordCountProcess;
@@ -34,6 +33,7 @@ import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.config.ConfigResource;
 import org.apache.kafka.common.serialization.StringDeserializer;
 import org.apache.kafka.common.serialization.StringSerializer;
+import tools.jackson.databind.JsonNode;
 
 /**
  * A workload whose live data is the same for any number of operations: a table, the word counts of a Kafka Streams
@@ -214,7 +214,7 @@ final class MixedWorkload implements AutoCloseable {
 
   private String receive(String queue) {
     return Waiting.until("a record of the queue " + queue, LIMIT,
-        () -> send("POST", "/queues/" + queue + "/receive?timeout=5000", Map.of()).json().at("/0/receipt").textValue(),
+        () -> send("POST", "/queues/" + queue + "/receive?timeout=5000", Map.of()).json().at("/0/receipt").stringValue(),
         () -> "");
   }
 

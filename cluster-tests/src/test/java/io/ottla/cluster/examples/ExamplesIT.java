@@ -2,7 +2,6 @@ package io.ottla.cluster.examples;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import io.ottla.broker.coordinator.StatePartition;
 import io.ottla.cluster.kit.ClusterHarness;
 import io.ottla.cluster.kit.FreePorts;
@@ -36,6 +35,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestMethodOrder;
 import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.api.io.TempDir;
+import tools.jackson.databind.JsonNode;
 
 /** Each test uses a copy of {@code examples/}, which shows that the examples need nothing else from the checkout. */
 @Tag("examples")
@@ -160,7 +160,7 @@ class ExamplesIT {
       Program consumer = start(readme.getLast());
       awaitProgress(consumer);
 
-      String name = get("/v3/clusters/-/consumer-groups/" + GROUP + "/consumers").at("/data/0/consumer_id").asText();
+      String name = get("/v3/clusters/-/consumer-groups/" + GROUP + "/consumers").at("/data/0/consumer_id").asString();
       String url = broker().clientUrl() + "/consumers/" + GROUP + "/instances/" + name;
       assertThat(Http.text(CLUSTER.clientHttp().delete(url, LIMIT))).startsWith("204");
       awaitProgress(consumer);

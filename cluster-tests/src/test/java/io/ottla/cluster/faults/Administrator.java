@@ -1,12 +1,12 @@
 package io.ottla.cluster.faults;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import io.ottla.cluster.kit.Account;
 import io.ottla.cluster.kit.ClusterHarness;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Map;
+import tools.jackson.databind.JsonNode;
 
 /** The super user of a run. A secured cluster rejects anonymous clients, and each workload has its own user. */
 final class Administrator {
@@ -41,7 +41,7 @@ final class Administrator {
 
   private Account createKey(String user) {
     JsonNode key = post("/api-keys", Map.of("user_name", user));
-    return cluster.account(key.path("key_id").asText(), key.path("secret").asText());
+    return cluster.account(key.path("key_id").asString(), key.path("secret").asString());
   }
 
   void allow(String user, String resourceType, String prefix, String operation) {

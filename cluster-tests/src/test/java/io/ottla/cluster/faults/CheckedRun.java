@@ -2,7 +2,6 @@ package io.ottla.cluster.faults;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import io.ottla.cli.client.HttpTransport.Result;
 import io.ottla.cli.client.Reply;
 import io.ottla.cluster.history.Event;
@@ -34,6 +33,7 @@ import java.util.function.Predicate;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.junit.platform.commons.support.ReflectionSupport;
+import tools.jackson.databind.JsonNode;
 
 /**
  * Runs workloads while a scenario disturbs the cluster. It then waits for the cluster to recover, and runs each
@@ -205,7 +205,7 @@ public final class CheckedRun {
   public boolean isCompacted(String topic) {
     String url = cluster.brokers().getFirst().clientUrl() + "/topics/" + topic;
     return Waiting.until("GET " + url, DEADLINE, () -> cluster.clientHttp().getJson(url, DEADLINE), () -> "")
-        .at("/configs/cleanup.policy").asText().contains("compact");
+        .at("/configs/cleanup.policy").asString().contains("compact");
   }
 
   public List<String> listTopics(Node broker) {

@@ -1,6 +1,5 @@
 package io.ottla.cluster.faults;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import io.ottla.cli.client.HttpTransport.Result;
 import io.ottla.cli.client.Reply;
 import io.ottla.cluster.history.Event;
@@ -17,6 +16,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Supplier;
+import tools.jackson.databind.JsonNode;
 
 /** What clients do, each call written down with its outcome. Any thread, but one call at a time of each process. */
 public final class RecordingClient {

@@ -1,6 +1,5 @@
 package io.ottla.cluster.groups;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import io.ottla.cli.client.HttpTransport;
 import io.ottla.cli.client.HttpTransport.Call;
 import io.ottla.cli.client.HttpTransport.Result;
@@ -17,6 +16,7 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
+import tools.jackson.databind.JsonNode;
 
 /** A client with a consumer of its own, which asks any broker. One thread. */
 final class GroupMember {
@@ -72,7 +72,7 @@ final class GroupMember {
     Map<Integer, List<String>> records = new TreeMap<>();
     JsonNode all = reply.json();
     for (JsonNode one : all) {
-      records.computeIfAbsent(one.path("partition").intValue(), _ -> new ArrayList<>()).add(one.path("value").asText());
+      records.computeIfAbsent(one.path("partition").intValue(), _ -> new ArrayList<>()).add(one.path("value").asString());
     }
     if (!records.isEmpty()) {
       history.delivered(name, records, asked, System.nanoTime());

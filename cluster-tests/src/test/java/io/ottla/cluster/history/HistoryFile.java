@@ -1,16 +1,16 @@
 package io.ottla.cluster.history;
 
-import com.fasterxml.jackson.databind.ObjectMapper;
-import com.fasterxml.jackson.databind.ObjectReader;
+import io.ottla.formats.json.JsonDefaults;
 import java.io.BufferedReader;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.function.Consumer;
+import tools.jackson.databind.ObjectReader;
 
 /** A history on disk; read as often as needed, since it may be larger than memory. */
 public record HistoryFile(Path path) implements History {
-  private static final ObjectReader JSON = new ObjectMapper().readerFor(Event.class);
+  private static final ObjectReader JSON = JsonDefaults.mapper().build().readerFor(Event.class);
 
   @Override
   public void forEach(Consumer<Event> visitor) {

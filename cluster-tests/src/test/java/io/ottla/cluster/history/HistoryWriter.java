@@ -1,16 +1,16 @@
 package io.ottla.cluster.history;
 
-import com.fasterxml.jackson.databind.ObjectMapper;
-import com.fasterxml.jackson.databind.ObjectWriter;
+import io.ottla.formats.json.JsonDefaults;
 import java.io.BufferedWriter;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import tools.jackson.databind.ObjectWriter;
 
 /** Writes a history, one JSON document per line, in the order in which calls ended. Any thread. */
 public final class HistoryWriter implements AutoCloseable {
-  private static final ObjectWriter JSON = new ObjectMapper().writerFor(Event.class);
+  private static final ObjectWriter JSON = JsonDefaults.mapper().build().writerFor(Event.class);
 
   private final BufferedWriter out;
 

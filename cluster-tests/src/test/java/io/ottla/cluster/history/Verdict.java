@@ -1,11 +1,12 @@
 package io.ottla.cluster.history;
 
-import com.fasterxml.jackson.databind.ObjectMapper;
-import com.fasterxml.jackson.databind.node.ArrayNode;
-import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.ottla.cluster.history.Violation.Rule;
+import io.ottla.formats.json.JsonDefaults;
 import java.util.List;
 import java.util.Map;
+import tools.jackson.databind.ObjectMapper;
+import tools.jackson.databind.node.ArrayNode;
+import tools.jackson.databind.node.ObjectNode;
 
 /**
  * What a history proves.
@@ -57,7 +58,7 @@ public record Verdict(Map<String, Long> operations, Map<String, Long> faults, lo
 
   /** For programs. */
   public String json() {
-    ObjectMapper mapper = new ObjectMapper();
+    ObjectMapper mapper = JsonDefaults.mapper().build();
     ObjectNode root = mapper.createObjectNode().put("clean", isClean());
     root.set("operations", mapper.valueToTree(operations));
     root.put("records_read", recordsRead).put("stale_within_lease", staleWithinLease);

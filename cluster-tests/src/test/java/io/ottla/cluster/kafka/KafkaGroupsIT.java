@@ -5,9 +5,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.ObjectMapper;
 import io.ottla.cluster.kit.Fixture;
+import io.ottla.formats.json.JsonDefaults;
 import java.net.URI;
 import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
@@ -54,6 +53,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
+import tools.jackson.databind.JsonNode;
 
 /** Java consumers in groups of each protocol. One thread polls them all, so it sees any two owners of a partition. */
 @Tag(Fixture.TAG)
@@ -259,12 +259,12 @@ class KafkaGroupsIT {
   @Test
   void httpAndKafkaConsumersShareAGroupAndItsOffsets() throws Exception {
     String instance = "/consumers/" + group + "/instances/web";
-    String cluster = rest("GET", "/v3/clusters", "").path("data").path(0).path("cluster_id").asText();
+    String cluster = rest("GET", "/v3/clusters", "").path("data").path(0).path("cluster_id").asString();
     String described = "/v3/clusters/" + cluster + "/consumer-groups/" + group;
     subscribe(EAGER, "static");
     produceAndConsume();
-    assertThat(rest("GET", described, "").path("type").asText()).isEqualTo("CLASSIC");
-    assertThat(rest("GET", described + "/lags", "").findValuesAsText("instance_id")).hasSize(PARTITIONS)
+    assertThat(rest("GET", described, "").path("type").asString()).isEqualTo("CLASSIC");
+    assertThat(rest("GET", described + "/lags", "").findValuesAsString("instance_id")).hasSize(PARTITIONS)
         .containsOnly("static");
 
     subscribe(KIP_848, null);
@@ -272,8 +272,8 @@ class KafkaGroupsIT {
     rest("POST", "/consumers/" + group, "{\"name\":\"web\",\"format\":\"json\",\"auto.offset.reset\":\"earliest\"}");
     rest("POST", instance + "/subscription", "{\"topics\":[\"" + topic + "\"]}");
     Callable<Boolean> pollOverHttp = () -> {
-      rest("GET", instance + "/records?timeout=20", "").forEach(one -> consumed.add(one.path("value").asText()));
-      return rest("GET", described, "").path("state").asText().equals("STABLE");
+      rest("GET", instance + "/records?timeout=20", "").forEach(one -> consumed.add(one.path("value").asString()));
+      return rest("GET", described, "").path("state").asString().equals("STABLE");
     };
     pollUntil(pollOverHttp);
     produceToEachPartition();
@@ -288,7 +288,7 @@ class KafkaGroupsIT {
 
   @Test
   void theRestApiAndTheMetricsReportTheMembersAndTheLagOfAKafkaGroup() throws Exception {
-    String groups = "/v3/clusters/" + rest("GET", "/v3/clusters", "").findValue("cluster_id").asText()
+    String groups = "/v3/clusters/" + rest("GET", "/v3/clusters", "").findValue("cluster_id").asString()
         + "/consumer-groups";
     String described = groups + "/" + group;
     Reader reader = subscribe(KIP_848, "one");
@@ -297,17 +297,17 @@ class KafkaGroupsIT {
     produceToEachPartition();
     String member = reader.consumer.groupMetadata().memberId();
 
-    assertThat(rest("GET", groups, "").findValuesAsText("consumer_group_id")).contains(group);
-    assertThat(rest("GET", described, "").path("partition_assignor").asText()).isEqualTo("uniform");
+    assertThat(rest("GET", groups, "").findValuesAsString("consumer_group_id")).contains(group);
+    assertThat(rest("GET", described, "").path("partition_assignor").asString()).isEqualTo("uniform");
     JsonNode consumers = rest("GET", described + "/consumers", "");
-    assertThat(consumers.findValuesAsText("instance_id")).containsExactly("one");
-    assertThat(consumers.findValuesAsText("protocol")).containsExactly("KAFKA");
-    assertThat(consumers.findValuesAsText("host")).containsExactly("127.0.0.1");
+    assertThat(consumers.findValuesAsString("instance_id")).containsExactly("one");
+    assertThat(consumers.findValuesAsString("protocol")).containsExactly("KAFKA");
+    assertThat(consumers.findValuesAsString("host")).containsExactly("127.0.0.1");
     assertThat(rest("GET", described + "/consumers/" + member + "/assignments", "").path("data")).hasSize(PARTITIONS);
-    assertThat(rest("GET", described + "/offsets", "").findValuesAsText("offset")).containsExactly("1", "1", "1", "1");
+    assertThat(rest("GET", described + "/offsets", "").findValuesAsString("offset")).containsExactly("1", "1", "1", "1");
     JsonNode summary = rest("GET", described + "/lag-summary", "");
     assertThat(summary.path("total_lag").asInt()).isEqualTo(PARTITIONS);
-    assertThat(summary.path("max_lag_consumer_id").asText()).isEqualTo(member);
+    assertThat(summary.path("max_lag_consumer_id").asString()).isEqualTo(member);
     String labels = "group=\"" + group + "\"";
     await().atMost(Duration.ofSeconds(60)).pollInSameThread().untilAsserted(() -> {
       assertThat(TARGET.metric("ottla_group_members", labels)).isEqualTo(1);
@@ -322,7 +322,7 @@ class KafkaGroupsIT {
             .method(method, HttpRequest.BodyPublishers.ofString(body)).build(),
         HttpResponse.BodyHandlers.ofString());
     assertThat(response.statusCode()).as(response.body()).isLessThan(300);
-    return new ObjectMapper().readTree(response.body());
+    return JsonDefaults.mapper().build().readTree(response.body());
   }
 
   @Test

@@ -4,7 +4,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
-import com.fasterxml.jackson.databind.ObjectMapper;
 import com.nimbusds.jose.JOSEException;
 import com.nimbusds.jose.JWSAlgorithm;
 import com.nimbusds.jose.JWSHeader;
@@ -19,6 +18,7 @@ import com.sun.net.httpserver.HttpServer;
 import io.ottla.broker.boot.TestCertificate;
 import io.ottla.cluster.kit.ClusterHarness;
 import io.ottla.cluster.kit.SharedCluster;
+import io.ottla.formats.json.JsonDefaults;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
@@ -145,7 +145,7 @@ class KafkaSecurityIT {
   @BeforeAll
   static void createUsersAndTopics() throws Exception {
     clusterPath = "/v3/clusters/"
-        + new ObjectMapper().readTree(rest("GET", "/v3/clusters", "")).at("/data/0/cluster_id").asText();
+        + JsonDefaults.mapper().build().readTree(rest("GET", "/v3/clusters", "")).at("/data/0/cluster_id").asString();
     rest("POST", clusterPath + "/users", "{\"user_name\":\"alice\",\"password\":\"" + PASSWORD + "\"}");
     for (String topic : List.of("alice", "carol", "dave", "secret")) {
       rest("POST", clusterPath + "/topics", "{\"topic_name\":\"" + topic + "\",\"partitions_count\":1}");

@@ -5,11 +5,9 @@ import static java.util.Objects.requireNonNull;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.ObjectMapper;
-import com.fasterxml.jackson.databind.node.TextNode;
 import io.ottla.cluster.kit.Fixture;
 import io.ottla.cluster.kit.InProcessCli;
+import io.ottla.formats.json.JsonDefaults;
 import java.net.URI;
 import java.net.URLEncoder;
 import java.net.http.HttpClient;
@@ -47,6 +45,9 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.api.io.TempDir;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.ObjectMapper;
+import tools.jackson.databind.node.StringNode;
 
 /** A property test: on a new topic, a generated key is the same key in the REST API, the CLI and a Kafka client. */
 @Timeout(300)
@@ -59,7 +60,7 @@ class KeyFormatIT {
   private static final int PARTITIONS = 5;
   private static final String JSON = "application/json";
   private static final String BINARY = "application/vnd.kafka.binary.v2+json";
-  private static final ObjectMapper MAPPER = new ObjectMapper();
+  private static final ObjectMapper MAPPER = JsonDefaults.mapper().build();
   private static final List<String> PIECES = List.of("a", "order-1", "7", "1.10", "true", "null", "\"", "\\", "/", " ",
       ",", "{", "}", "[]", "\n", "\t", "\0", "é", "語", "😀");
 
@@ -274,7 +275,7 @@ class KeyFormatIT {
   /** Returns the keys in a page or in NDJSON. A key that is not a string is null. */
   private static List<String> keysIn(String json) throws Exception {
     return MAPPER.readerFor(JsonNode.class).<JsonNode>readValues(json).readAll().stream().filter(one -> one.has("key"))
-        .map(one -> one.path("key").textValue()).toList();
+        .map(one -> one.path("key").stringValue()).toList();
   }
 
   private String get(String path, String... headers) throws Exception {
@@ -306,7 +307,7 @@ class KeyFormatIT {
   }
 
   private static String quoted(String text) {
-    return TextNode.valueOf(text).toString();
+    return StringNode.valueOf(text).toString();
   }
 
   private static String hex(byte @Nullable [] bytes) {

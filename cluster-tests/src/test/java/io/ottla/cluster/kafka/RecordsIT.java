@@ -6,7 +6,6 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.Assertions.tuple;
 import static org.awaitility.Awaitility.await;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import io.ottla.cluster.kit.Fixture;
 import io.ottla.cluster.kit.Http;
 import java.net.URI;
@@ -46,6 +45,7 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
+import tools.jackson.databind.JsonNode;
 
 /** Kafka's Java producer and a consumer with assigned partitions. */
 @Timeout(180)
@@ -254,7 +254,7 @@ class RecordsIT {
     JsonNode fromKafka = Http
         .answered(url, http.get(url + "/partitions/0/records?offset=1", "application/vnd.ottla.auto.v2+json", LIMIT))
         .json().get(0);
-    assertThat(fromKafka.get("key").asText()).isEqualTo("user-9");
-    assertThat(fromKafka.at("/value/from").asText()).isEqualTo("kafka");
+    assertThat(fromKafka.get("key").asString()).isEqualTo("user-9");
+    assertThat(fromKafka.at("/value/from").asString()).isEqualTo("kafka");
   }
 }

@@ -3,13 +3,12 @@ package io.ottla.cluster.kafka;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.ObjectMapper;
 import io.ottla.cluster.kit.ClusterHarness;
 import io.ottla.cluster.kit.InProcessCli;
 import io.ottla.cluster.kit.Node;
 import io.ottla.cluster.kit.Programs;
 import io.ottla.cluster.kit.SharedCluster;
+import io.ottla.formats.json.JsonDefaults;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -34,6 +33,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.api.io.TempDir;
+import tools.jackson.databind.JsonNode;
 
 /** Kafka clients authenticate with SCRAM. The command line acts as the anonymous super user. */
 @Tag("security")
@@ -93,7 +93,7 @@ class ScramIT {
   }
 
   private static JsonNode createKey(String user) throws IOException {
-    return new ObjectMapper().readTree(ottla("keys", "create", user, "--json"));
+    return JsonDefaults.mapper().build().readTree(ottla("keys", "create", user, "--json"));
   }
 
   private static void authenticate(ScramMechanism mechanism, String name, String password) throws Exception {
@@ -153,8 +153,8 @@ class ScramIT {
   @Test
   void anApiKeyWorksUntilItIsDeletedAndAgainAfterARestore() throws Exception {
     JsonNode key = createKey("root");
-    String id = key.path("key").asText();
-    String secret = key.path("secret").asText();
+    String id = key.path("key").asString();
+    String secret = key.path("secret").asString();
     authenticate(SHA_256, id, secret);
     String backup = home.resolve("backup").toString();
     ottla("backup", backup);
@@ -171,8 +171,8 @@ class ScramIT {
     ottla("users", "create", "billing", "--scram", "--new-password-file", passwordFile(PASSWORD));
     ottla("acls", "add", "--allow-principal", "User:billing", "--operation", "WRITE", "--topic", "invoices");
     JsonNode oldKey = createKey("billing");
-    String oldId = oldKey.path("key").asText();
-    String oldSecret = oldKey.path("secret").asText();
+    String oldId = oldKey.path("key").asString();
+    String oldSecret = oldKey.path("secret").asString();
     // A rejected producer may retry until its delivery timeout, so admin clients show which connections end.
     try (var oldInstance = producer(oldId, oldSecret);
         Admin withOldKey = client(SHA_512, oldId, oldSecret);
@@ -180,7 +180,7 @@ class ScramIT {
       assertThat(send(oldInstance)).isZero();
 
       JsonNode newKey = createKey("billing");
-      try (var newInstance = producer(newKey.path("key").asText(), newKey.path("secret").asText())) {
+      try (var newInstance = producer(newKey.path("key").asString(), newKey.path("secret").asString())) {
         assertThat(List.of(send(newInstance), send(oldInstance))).containsExactly(1L, 2L);
         for (Admin open : List.of(withOldKey, withPassword)) {
           assertThat(open.listTopics().names().get()).containsExactly("invoices");

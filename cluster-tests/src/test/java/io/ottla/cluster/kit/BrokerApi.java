@@ -1,7 +1,5 @@
 package io.ottla.cluster.kit;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.ottla.cli.client.HttpTransport.Result;
 import io.ottla.cli.client.Reply;
 import io.ottla.common.wire.WireJson;
@@ -12,6 +10,8 @@ import java.util.List;
 import java.util.Map;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.node.ObjectNode;
 
 /**
  * A client for the parts of one broker's REST API that the tests use. Values are JSON texts without whitespace between
@@ -82,7 +82,7 @@ public final class BrokerApi {
   /** Returns the base URL of the v3 API. */
   public String clusterUrl() {
     String clusterId = http.getJson(base + "/v3/clusters", STATUS_LIMIT).path("data").path(0).path("cluster_id")
-        .asText();
+        .asString();
     return base + "/v3/clusters/" + clusterId;
   }
 
@@ -119,14 +119,14 @@ public final class BrokerApi {
 
   public List<String> topics() {
     List<String> names = new ArrayList<>();
-    http.getJson(base + "/topics", STATUS_LIMIT).forEach(name -> names.add(name.asText()));
+    http.getJson(base + "/topics", STATUS_LIMIT).forEach(name -> names.add(name.asString()));
     return names;
   }
 
   /** Returns the internal topics, which {@link #topics} omits. */
   public List<String> internalTopics() {
     return http.getJson(topicsUrl(), STATUS_LIMIT).path("data").valueStream()
-        .filter(topic -> topic.path("is_internal").asBoolean()).map(topic -> topic.path("topic_name").asText())
+        .filter(topic -> topic.path("is_internal").asBoolean()).map(topic -> topic.path("topic_name").asString())
         .toList();
   }
 
@@ -145,7 +145,7 @@ public final class BrokerApi {
       partitions.add(new TopicView.Partition(one.path("partition").intValue(), one.path("leader").intValue(), replicas,
           inSync));
     }
-    return new TopicView(json.path("name").asText(), partitions);
+    return new TopicView(json.path("name").asString(), partitions);
   }
 
   /** Produces records in one request with {@code acks=all}, and returns the outcome of each record in order. */
@@ -175,7 +175,7 @@ public final class BrokerApi {
   }
 
   private static String quoted(String text) {
-    return WireJson.mapper().getNodeFactory().textNode(text).toString();
+    return WireJson.mapper().getNodeFactory().stringNode(text).toString();
   }
 
   /** Requests a partition's start offset and end offset, as consumers see them. */
@@ -232,7 +232,7 @@ public final class BrokerApi {
   public static Page page(Reply reply) {
     List<StoredRecord> records = new ArrayList<>();
     reply.json().forEach(one -> records.add(new StoredRecord(one.path("partition").intValue(),
-        one.path("offset").longValue(), one.path("key").asText(), one.path("value").toString())));
+        one.path("offset").longValue(), one.path("key").asString(), one.path("value").toString())));
     return new Page(records, reply.headers().firstValueAsLong("Next-Offset").orElseThrow());
   }
 }

@@ -1,6 +1,5 @@
 package io.ottla.cluster.kit;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import io.ottla.cli.client.HttpTransport.Result;
 import io.ottla.cli.client.Reply;
 import io.ottla.common.error.ErrorCode;
@@ -17,6 +16,7 @@ import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.Map;
+import tools.jackson.databind.JsonNode;
 
 /**
  * A client for the internal and management listeners of nodes. Only tests on loopback use them from outside the
@@ -61,7 +61,7 @@ public final class InternalApi {
   }
 
   private static boolean isBusy(Result result) {
-    return result instanceof Result.Responded(Reply answer) && answer.json().path("code").asText().equals("BUSY");
+    return result instanceof Result.Responded(Reply answer) && answer.json().path("code").asString().equals("BUSY");
   }
 
   /** Removes the voter with the given node id and directory id from the quorum, through the active controller. */

@@ -2,7 +2,7 @@ package io.ottla.cluster.kit;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import com.fasterxml.jackson.databind.JsonNode;
+import tools.jackson.databind.JsonNode;
 
 /** Compares JSON documents with those that a release has stored. */
 public final class JsonAssertions {
@@ -23,7 +23,7 @@ public final class JsonAssertions {
     } else if (expected.isNumber()) {
       assertThat(actual.decimalValue()).as(path).isEqualByComparingTo(expected.decimalValue());
     } else {
-      assertThat(actual.asText()).as(path).isEqualTo(expected.asText());
+      assertThat(actual.asString()).as(path).isEqualTo(expected.asString());
     }
   }
 }

@@ -1,6 +1,5 @@
 package io.ottla.cluster.kit;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import java.io.IOException;
 import java.lang.ProcessBuilder.Redirect;
 import java.net.URI;
@@ -13,6 +12,7 @@ import java.util.List;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.stream.Collectors;
+import tools.jackson.databind.JsonNode;
 
 /** A Prometheus server on loopback that scrapes a cluster's nodes every second and evaluates the project's alerts. */
 public final class Prometheus implements AutoCloseable {
@@ -65,7 +65,7 @@ public final class Prometheus implements AutoCloseable {
     Set<String> missing = nodes.stream().filter(Node::isRunning).map(Prometheus::instance)
         .collect(Collectors.toCollection(TreeSet::new));
     Waiting.until("Prometheus has scraped all running nodes", SCRAPE_LIMIT, () -> {
-      query(scraped).forEach(series -> missing.remove(series.at("/metric/instance").asText()));
+      query(scraped).forEach(series -> missing.remove(series.at("/metric/instance").asString()));
       return missing.isEmpty();
     }, () -> "missing: " + missing);
   }
@@ -83,7 +83,7 @@ public final class Prometheus implements AutoCloseable {
   /** Returns the names of the alerts that are currently firing. */
   public Set<String> firing() {
     Set<String> names = new TreeSet<>();
-    query("ALERTS{alertstate=\"firing\"}").forEach(one -> names.add(one.path("metric").path("alertname").asText()));
+    query("ALERTS{alertstate=\"firing\"}").forEach(one -> names.add(one.path("metric").path("alertname").asString()));
     return names;
   }
 

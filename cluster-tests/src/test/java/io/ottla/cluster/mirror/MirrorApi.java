@@ -2,7 +2,6 @@ package io.ottla.cluster.mirror;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import io.ottla.cli.client.HttpTransport.Result;
 import io.ottla.cli.client.Reply;
 import io.ottla.cluster.kit.ClusterHarness;
@@ -19,6 +18,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.function.Predicate;
+import tools.jackson.databind.JsonNode;
 
 /** The mirrors of a test cluster, through the REST API of its last running broker. */
 public final class MirrorApi {
@@ -70,7 +70,7 @@ public final class MirrorApi {
   public String rejected(String method, String path, Object body, int errorCode) {
     Reply reply = call(method, path, body);
     assertThat(reply.errorCode()).as("%s %s: %s", method, path, reply.text()).isEqualTo(errorCode);
-    return reply.json().path("message").asText();
+    return reply.json().path("message").asString();
   }
 
   public JsonNode put(String mirror, String source, String... topics) {
@@ -96,7 +96,7 @@ public final class MirrorApi {
     Set<String> received = new HashSet<>();
     Waiting.until("the queue has delivered every record", LIMIT, () -> {
       received.addAll(ok("POST", "/queues/jobs/receive?timeout=1000&max_records=100&format=binary", Map.of())
-          .findValuesAsText("receipt"));
+          .findValuesAsString("receipt"));
       return received.size() == count;
     });
     assertThat(ok("GET", "/queues/jobs", null).findValues("lost")).isNotEmpty().allMatch(one -> one.asLong() == 0);

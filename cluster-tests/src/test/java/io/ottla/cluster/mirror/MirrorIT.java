@@ -5,8 +5,6 @@ import static io.ottla.cluster.mirror.MirrorApi.LIMIT;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.node.IntNode;
 import io.ottla.broker.boot.TestCertificate;
 import io.ottla.cluster.kit.ClusterHarness;
 import io.ottla.cluster.kit.Node;
@@ -47,6 +45,8 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.api.io.TempDir;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.node.IntNode;
 
 /** Mirrors two Apache Kafka brokers into three combined nodes, and compares both with an ordinary consumer. */
 @Tag("mirror")
@@ -78,8 +78,8 @@ class MirrorIT {
     source.close();
     local.close();
     API.ok("GET", "/mirrors", null).path("mirrors").forEach(mirror -> {
-      API.ok("POST", "/mirrors/" + mirror.path("name").asText() + "/failover", ALL);
-      API.ok("DELETE", "/mirrors/" + mirror.path("name").asText(), null);
+      API.ok("POST", "/mirrors/" + mirror.path("name").asString() + "/failover", ALL);
+      API.ok("DELETE", "/mirrors/" + mirror.path("name").asString(), null);
     });
     assertThat(cluster.nodes()).noneMatch(Node::endedByItself);
   }
@@ -92,7 +92,7 @@ class MirrorIT {
     source.create("shop.taken", 1, Map.of());
     local.create("shop.taken", 1, Map.of());
     source.produce("shop.events", 0, 5, "event");
-    assertThat(API.put("m", "old", "shop.*", "absent").path("source_cluster_id").asText())
+    assertThat(API.put("m", "old", "shop.*", "absent").path("source_cluster_id").asString())
         .isEqualTo(ApacheKafka.CLUSTER_ID);
 
     writeTransactions("shop.orders", "gzip");
@@ -111,7 +111,7 @@ class MirrorIT {
     awaitCopy("shop.events");
     assertThat(local.records("shop.orders")).hasSize(4 * 4 * 30);
     assertThat(local.setting("shop.orders", "retention.ms")).isEqualTo("3600000");
-    assertThat(API.ok("GET", "/mirrors/m/topics/shop.taken", null).path("state").asText()).isEqualTo("conflict");
+    assertThat(API.ok("GET", "/mirrors/m/topics/shop.taken", null).path("state").asString()).isEqualTo("conflict");
     assertThat(get(source.admin().listTopics().names())).doesNotContain("absent");
     assertThat(API.ok("GET", "/mirrors/m/topics/shop.orders/partitions/1/verification", null).toString())
         .isEqualTo("{\"compared_records\":160,\"first_difference\":null,\"next_offset\":null}");
@@ -140,7 +140,7 @@ class MirrorIT {
 
   private void awaitCopy(String topic) {
     List<String> expected = source.records(topic);
-    API.awaitTopic("m", topic, "has the source's ends", json -> json.path("state").asText().equals("mirroring")
+    API.awaitTopic("m", topic, "has the source's ends", json -> json.path("state").asString().equals("mirroring")
         && json.findValues("end_offset").stream().map(JsonNode::asLong).toList().equals(source.ends(topic)));
     assertThat(local.records(topic)).containsAll(expected).isEqualTo(source.records(topic));
   }
@@ -226,7 +226,7 @@ class MirrorIT {
       }
     }
     assertThat(get(promotion)).contains("still changing");
-    assertThat(API.ok("POST", "/mirrors/m/promote", Map.of("all", true, "dry_run", true)).findValuesAsText("state"))
+    assertThat(API.ok("POST", "/mirrors/m/promote", Map.of("all", true, "dry_run", true)).findValuesAsString("state"))
         .containsExactly("active", "mirroring");
 
     get(source.admin().createPartitions(Map.of("pay", NewPartitions.increaseTo(2))).all());
@@ -289,7 +289,7 @@ class MirrorIT {
   }
 
   private static List<String> ids(JsonNode entries) {
-    return entries.valueStream().map(one -> one.path("kind").asText() + ":" + one.path("name").asText()).toList();
+    return entries.valueStream().map(one -> one.path("kind").asString() + ":" + one.path("name").asString()).toList();
   }
 
   @Test
@@ -305,7 +305,7 @@ class MirrorIT {
       API.awaitTopic("m", "silent", "falls behind", json -> json.path("lag_ms").asLong() > 3_000);
       Node leader = cluster.leader("silent", 0);
       leader.terminate();
-      assertThat(API.ok("POST", "/mirrors/m/failover", ALL).findValuesAsText("state")).contains("promoted");
+      assertThat(API.ok("POST", "/mirrors/m/failover", ALL).findValuesAsString("state")).contains("promoted");
       for (int producer = 0; producer < 5; producer++) {
         local.produce("silent", 0, 10, "new");
       }
@@ -415,8 +415,8 @@ class MirrorIT {
     local.awaitCommitted("far", "huge", 5_000_000_000L);
     Map.of("bad.cached", "diverged", "bad.recreated", "source_recreated", "bad.deleted", "source_deleted")
         .forEach((topic, reason) -> assertThat(API
-            .awaitTopic("m", topic, "fails", json -> json.path("state").asText().equals("failed")).path("reason")
-            .asText()).isEqualTo(reason));
+            .awaitTopic("m", topic, "fails", json -> json.path("state").asString().equals("failed")).path("reason")
+            .asString()).isEqualTo(reason));
     assertThat(local.records("bad.cached")).isEqualTo(copied);
     assertThat(local.ends("bad.recreated")).containsExactly(5L);
     assertThat(API.rejected("POST", "/mirrors/m/promote", ALL, OBSTACLE)).contains("has failed (diverged)");
@@ -461,10 +461,10 @@ class MirrorIT {
     assertThat(API.rejected("POST", "/mirrors/m/promote", ALL, OBSTACLE))
         .contains("Topic kept.keys: The source's setting min.cleanable.dirty.ratio=0.99").doesNotContain("kept.all");
     assertThat(API.ok("POST", "/mirrors/m/promote", Map.of("topics", List.of("kept.all"))).findValue("left_behind")
-        .findValuesAsText("name")).containsExactly("kept.all/flush.messages", "kept.all/cleanup.policy");
-    assertThat(API.ok("POST", "/mirrors/m/failover", ALL).findValue("left_behind").findValuesAsText("name"))
+        .findValuesAsString("name")).containsExactly("kept.all/flush.messages", "kept.all/cleanup.policy");
+    assertThat(API.ok("POST", "/mirrors/m/failover", ALL).findValue("left_behind").findValuesAsString("name"))
         .contains("kept.keys/min.cleanable.dirty.ratio").doesNotContain("kept.all/flush.messages");
-    assertThat(API.ok("GET", "/v3/clusters/-/topics/kept.all/configs/retention.ms", null).path("value").asText())
+    assertThat(API.ok("GET", "/v3/clusters/-/topics/kept.all/configs/retention.ms", null).path("value").asString())
         .isEqualTo("-1");
     assertThat(API.ok("GET", "/mirrors/m/topics/kept.all", null).path("warnings").toString())
         .contains("keeps all records");
@@ -493,18 +493,18 @@ class MirrorIT {
     source.produce("secret", 0, 3, "a");
     API.writeSource("new", secure);
     API.put("m", "new", "secret");
-    API.await("m", "needs READ", json -> json.path("error").asText().contains("READ on topic secret"));
+    API.await("m", "needs READ", json -> json.path("error").asString().contains("READ on topic secret"));
     allow(ResourceType.TOPIC, "secret", AclOperation.READ);
-    API.await("m", "needs DESCRIBE_CONFIGS", json -> json.path("error").asText().contains("DESCRIBE_CONFIGS"));
+    API.await("m", "needs DESCRIBE_CONFIGS", json -> json.path("error").asString().contains("DESCRIBE_CONFIGS"));
     allow(ResourceType.TOPIC, "secret", AclOperation.DESCRIBE_CONFIGS);
-    API.await("m", "needs the cluster", json -> json.path("error").asText().contains("DESCRIBE on the cluster"));
+    API.await("m", "needs the cluster", json -> json.path("error").asString().contains("DESCRIBE on the cluster"));
     allow(ResourceType.CLUSTER, "kafka-cluster", AclOperation.DESCRIBE);
     awaitCopy("secret");
     Waiting.until("the ACLs are listed", LIMIT, () -> API.ok("GET", "/mirrors/m/acls", null).path("acls").size() == 3);
 
     API.writeSource("new", KAFKA.secureSource("rotated", KAFKA.certificate()));
     API.awaitTopic("m", "secret", "shows the error",
-        json -> json.findValuesAsText("error").toString().contains("SASL"));
+        json -> json.findValuesAsString("error").toString().contains("SASL"));
     source.produce("secret", 0, 3, "b");
     API.writeSource("new", secure);
     awaitCopy("secret");

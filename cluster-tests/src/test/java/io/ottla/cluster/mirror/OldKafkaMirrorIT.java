@@ -96,7 +96,7 @@ class OldKafkaMirrorIT {
     source.commit("reader", "again", new OffsetAndMetadata(4));
     API.ok("POST", "/mirrors/stay/resume", Map.of());
 
-    API.awaitTopic("stay", "again", "has diverged", json -> json.path("reason").asText().equals("diverged"));
+    API.awaitTopic("stay", "again", "has diverged", json -> json.path("reason").asString().equals("diverged"));
     assertThat(local.setting("again", "cleanup.policy")).isEqualTo("delete");
     assertThat(local.partitions("again")).hasSize(1);
     assertThat(local.committed("reader", "again").offset()).isEqualTo(2);

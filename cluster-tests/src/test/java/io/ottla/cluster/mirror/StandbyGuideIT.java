@@ -2,7 +2,6 @@ package io.ottla.cluster.mirror;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import io.ottla.broker.boot.TestCertificate;
 import io.ottla.cli.terminal.ExitCode;
 import io.ottla.cluster.kafka.clients.WordCountProcess;
@@ -27,6 +26,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.api.io.TempDir;
+import tools.jackson.databind.JsonNode;
 
 /** Follows the guide for a standby: a failover from east to west, and the planned way back. */
 @Tag("mirror")
@@ -332,7 +332,7 @@ class StandbyGuideIT {
   private static Map<String, Integer> counts(Site site) {
     Map<String, Integer> latest = new TreeMap<>();
     site.mirrors().ok("GET", "/topics/" + APP + "-output/partitions/0/records?offset=0&format=text", null)
-        .forEach(record -> latest.put(record.path("key").asText(), record.path("value").asInt()));
+        .forEach(record -> latest.put(record.path("key").asString(), record.path("value").asInt()));
     return latest;
   }
 }

@@ -37,7 +37,7 @@ class DefaultDestinationsIT {
 
       assertThat(error.status()).isEqualTo(422);
       assertThat(error.json().path("error_code").asInt()).isEqualTo(42212);
-      assertThat(error.json().path("message").asText()).contains("webhook.allowed.destinations");
+      assertThat(error.json().path("message").asString()).contains("webhook.allowed.destinations");
       assertThat(send("GET", "").status()).isEqualTo(404);
       assertThat(receiver.connections()).isZero();
     }

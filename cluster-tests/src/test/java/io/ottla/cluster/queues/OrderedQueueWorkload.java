@@ -2,7 +2,6 @@ package io.ottla.cluster.queues;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import io.ottla.cli.client.HttpTransport.Result;
 import io.ottla.cluster.faults.CheckedRun;
 import io.ottla.cluster.faults.Workload;
@@ -17,6 +16,7 @@ import java.util.Random;
 import java.util.function.BooleanSupplier;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
+import tools.jackson.databind.JsonNode;
 
 /**
  * HTTP workers and share consumers process one ordered queue with 1,000 keys, and fail at random.

@@ -2,8 +2,6 @@ package io.ottla.cluster.queues;
 
 import static io.ottla.cluster.queues.KeyOrderChecker.NEVER;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.node.MissingNode;
 import io.ottla.cli.client.HttpTransport.Result;
 import io.ottla.cli.client.Reply;
 import io.ottla.cluster.faults.ClientThreads;
@@ -29,6 +27,8 @@ import org.apache.kafka.clients.consumer.ShareConsumer;
 import org.apache.kafka.common.KafkaException;
 import org.apache.kafka.common.errors.TimeoutException;
 import org.apache.kafka.common.serialization.StringDeserializer;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.node.MissingNode;
 
 /** HTTP workers and share consumers that fail at random while the producers run, and record every delivery. */
 final class OrderedWorkers {
@@ -72,7 +72,7 @@ final class OrderedWorkers {
       Set<String> confirmed = action == Action.NONE ? Set.of() : settle(random, action, some);
       for (JsonNode record : some) {
         add(new Delivery(record.path("value").asInt(), record.path("delivery_count").asInt(), holder, requestedMs,
-            receivedMs, action, sentMs, confirmed.contains(record.path("receipt").asText()) ? nowMs() : NEVER),
+            receivedMs, action, sentMs, confirmed.contains(record.path("receipt").asString()) ? nowMs() : NEVER),
             settledOverHttp);
       }
     });
@@ -81,9 +81,9 @@ final class OrderedWorkers {
   /** Returns the receipts that the broker has accepted. */
   private Set<String> settle(Random random, Action action, List<JsonNode> records) {
     return post(random, action.name().toLowerCase(Locale.ROOT),
-        Map.of("receipts", records.stream().map(record -> record.path("receipt").asText()).toList())).path("results")
+        Map.of("receipts", records.stream().map(record -> record.path("receipt").asString()).toList())).path("results")
         .valueStream().filter(result -> result.path("error_code").isNull())
-        .map(result -> result.path("receipt").asText()).collect(Collectors.toSet());
+        .map(result -> result.path("receipt").asString()).collect(Collectors.toSet());
   }
 
   /** Returns the body of a successful response, or else a missing node. */

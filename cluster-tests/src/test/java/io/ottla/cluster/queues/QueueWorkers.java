@@ -1,8 +1,7 @@
 package io.ottla.cluster.queues;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.ObjectMapper;
 import io.ottla.cluster.kit.Account;
+import io.ottla.formats.json.JsonDefaults;
 import java.io.IOException;
 import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
@@ -21,13 +20,15 @@ import java.util.Random;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.atomic.AtomicInteger;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.ObjectMapper;
 
 /**
  * Workers that process a queue through random brokers and record every delivery. A message's value is its number, which
  * determines whether workers acknowledge it, reject it, or always release it.
  */
 final class QueueWorkers implements AutoCloseable {
-  private static final ObjectMapper JSON = new ObjectMapper();
+  private static final ObjectMapper JSON = JsonDefaults.mapper().build();
   private static final Duration TIMEOUT = Duration.ofSeconds(40);
 
   enum Treatment {
@@ -107,7 +108,7 @@ final class QueueWorkers implements AutoCloseable {
           new Delivery(message.path("delivery_count").asInt(), message.path("lease_expires_at").asLong());
       deliveries.computeIfAbsent(number, _ -> new ConcurrentLinkedQueue<>()).add(delivery);
       byTreatment.computeIfAbsent(Treatment.of(number), _ -> new LinkedHashMap<>())
-          .put(message.path("receipt").asText(), delivery);
+          .put(message.path("receipt").asString(), delivery);
     }
     for (Map.Entry<Treatment, Map<String, Delivery>> group : byTreatment.entrySet()) {
       settle(choices, "/" + group.getKey().name().toLowerCase(Locale.ROOT), group.getValue());
@@ -122,7 +123,7 @@ final class QueueWorkers implements AutoCloseable {
     } while (response.isEmpty());
     for (JsonNode result : response.get().path("results")) {
       if (result.path("error_code").isNull()) {
-        Objects.requireNonNull(byReceipt.get(result.path("receipt").asText())).settledMs = System.currentTimeMillis();
+        Objects.requireNonNull(byReceipt.get(result.path("receipt").asString())).settledMs = System.currentTimeMillis();
       }
     }
   }

@@ -3,7 +3,6 @@ package io.ottla.cluster.queues;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import io.ottla.cli.client.HttpTransport.Result;
 import io.ottla.cluster.faults.CheckedRun;
 import io.ottla.cluster.faults.Workload;
@@ -23,6 +22,7 @@ import java.util.function.BooleanSupplier;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
+import tools.jackson.databind.JsonNode;
 
 /**
  * Workers process a queue and are killed at random points. Every message must have one holder at a time, and must be
@@ -162,8 +162,8 @@ final class QueueWorkload implements Workload {
       }
       for (JsonNode record : records) {
         Map<String, String> headers = new HashMap<>();
-        record.path("headers").forEach(header -> headers.put(header.path("key").asText().replace("__dlq.errors.", ""),
-            new String(Base64.getDecoder().decode(header.path("value").asText()), UTF_8)));
+        record.path("headers").forEach(header -> headers.put(header.path("key").asString().replace("__dlq.errors.", ""),
+            new String(Base64.getDecoder().decode(header.path("value").asString()), UTF_8)));
         assertThat(letters.put(record.path("value").asInt(), headers)).as("an earlier copy of %s", record).isNull();
       }
     }

@@ -5,8 +5,6 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.ObjectMapper;
 import com.standardwebhooks.Webhook;
 import com.standardwebhooks.exceptions.WebhookVerificationException;
 import io.ottla.broker.coordinator.StatePartition;
@@ -18,6 +16,7 @@ import io.ottla.cluster.kit.Node;
 import io.ottla.cluster.kit.SharedCluster;
 import io.ottla.cluster.kit.TopicOutcome;
 import io.ottla.cluster.kit.Waiting;
+import io.ottla.formats.json.JsonDefaults;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.io.UncheckedIOException;
@@ -49,6 +48,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestMethodOrder;
 import org.junit.jupiter.api.extension.RegisterExtension;
+import tools.jackson.databind.JsonNode;
 
 /**
  * Push subscriptions on three nodes that may post only to this test's receivers. Each test has a topic, a subscription
@@ -161,13 +161,13 @@ class SubscriptionsIT {
     RECEIVER.on("/gone", (_, connection) -> respond(connection, 410));
     subscribe("gone", ",'retry_ms':[]");
     produce("gone", "a");
-    awaitDescription("gone", description -> description.path("state").asText().equals("disabled"));
+    awaitDescription("gone", description -> description.path("state").asString().equals("disabled"));
     assertThat(attempts("gone")).containsExactly("a 1");
 
     RECEIVER.on("/gone", (_, connection) -> respond(connection, 200));
     call(204, "POST", "/subscriptions/gone/resume", "");
     awaitRequests("gone", 2);
-    assertThat(awaitSettled("gone").path("state").asText()).isEqualTo("active");
+    assertThat(awaitSettled("gone").path("state").asString()).isEqualTo("active");
     assertThat(attempts("gone")).containsExactly("a 1", "a 1");
   }
 
@@ -219,7 +219,7 @@ class SubscriptionsIT {
     names.forEach(name -> produce(name, "new"));
     Waiting.pause(1_000);
     assertThat(names.stream().map(SubscriptionsIT::attempts)).isEqualTo(before);
-    assertThat(describe("paused").path("state").asText()).isEqualTo("paused");
+    assertThat(describe("paused").path("state").asString()).isEqualTo("paused");
     assertThat(call(404, "GET", "/subscriptions/deleted", "").path("error_code").asInt()).isEqualTo(40410);
 
     RECEIVER.on("/paused", (_, connection) -> respond(connection, 200));
@@ -259,7 +259,7 @@ class SubscriptionsIT {
     put(201, "tls", "tls", "https://localhost:" + TLS_RECEIVER.port() + "/match", "");
     awaitSettled("tls");
     put(201, "mismatch", "tls", "https://127.0.0.1:" + TLS_RECEIVER.port() + "/mismatch", ",'retry_ms':[]");
-    assertThat(awaitSettled("mismatch").at("/last_failure/error").asText()).contains("TLS handshake");
+    assertThat(awaitSettled("mismatch").at("/last_failure/error").asString()).contains("TLS handshake");
     assertThat(TLS_RECEIVER.requests()).extracting(Request::target).containsExactly("/match");
   }
 
@@ -289,12 +289,12 @@ class SubscriptionsIT {
   void secretsSignDuringARotationAndAppearInNoReadLogOrDump() throws Exception {
     String first = subscribe("secret", "");
     String second =
-        call(200, "POST", "/subscriptions/secret/rotate-secret", "{'keep_old_ms':600000}").path("secret").asText();
+        call(200, "POST", "/subscriptions/secret/rotate-secret", "{'keep_old_ms':600000}").path("secret").asString();
     Request both = awaitSignatures("secret", 2);
     verify(first, both);
     verify(second, both);
     String third =
-        call(200, "POST", "/subscriptions/secret/rotate-secret", "{'keep_old_ms':0}").path("secret").asText();
+        call(200, "POST", "/subscriptions/secret/rotate-secret", "{'keep_old_ms':0}").path("secret").asString();
     Request one = awaitSignatures("secret", 1);
     verify(third, one);
     assertThatThrownBy(() -> verify(second, one)).isInstanceOf(WebhookVerificationException.class);
@@ -399,7 +399,7 @@ class SubscriptionsIT {
   /** Creates a topic and its subscription, and returns the secret. */
   private String subscribe(String name, String moreFields) {
     createTopic(name);
-    return put(201, name, name, url(name), moreFields).path("secret").asText();
+    return put(201, name, name, url(name), moreFields).path("secret").asString();
   }
 
   private JsonNode put(int status, String name, String topic, String url, String moreFields) {
@@ -414,7 +414,7 @@ class SubscriptionsIT {
   /** Sends JSON that is written with single quotes. */
   private JsonNode call(int status, String method, String path, String json) {
     try {
-      return new ObjectMapper().readTree(
+      return JsonDefaults.mapper().build().readTree(
           send(status, method, path, json.replace('\'', '"').getBytes(UTF_8), "Content-Type", "application/json")
               .body());
     } catch (IOException e) {

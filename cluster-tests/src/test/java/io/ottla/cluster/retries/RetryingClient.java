@@ -2,9 +2,8 @@ package io.ottla.cluster.retries;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.ObjectMapper;
 import io.ottla.cluster.kit.Account;
+import io.ottla.formats.json.JsonDefaults;
 import java.io.IOException;
 import java.net.Socket;
 import java.net.URI;
@@ -20,13 +19,15 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.ObjectMapper;
 
 /**
  * A client that sends each request with an idempotency key to random brokers until all its records have offsets. It
  * checks that all responses agree on the offsets. The content of a request follows from its number. Thread-safe.
  */
 final class RetryingClient implements AutoCloseable {
-  private static final ObjectMapper JSON = new ObjectMapper();
+  private static final ObjectMapper JSON = JsonDefaults.mapper().build();
   private static final Duration ATTEMPT = Duration.ofSeconds(8);
   private static final int RETRY_PAUSE_MS = 300;
 

@@ -1,9 +1,9 @@
 package io.ottla.cluster.stored;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
+import tools.jackson.databind.JsonNode;
 
 /**
  * The expected contents of a stored cluster. The README of the samples describes the fields.

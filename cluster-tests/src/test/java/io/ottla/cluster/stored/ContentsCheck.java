@@ -4,8 +4,6 @@ import static io.ottla.cluster.kit.JsonAssertions.assertIncludes;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.util.RawValue;
 import io.ottla.cli.client.HttpTransport.Result;
 import io.ottla.cli.client.Reply;
 import io.ottla.cluster.kit.Account;
@@ -29,6 +27,8 @@ import java.util.stream.Collectors;
 import org.apache.kafka.clients.admin.Admin;
 import org.awaitility.Awaitility;
 import org.awaitility.core.ThrowingRunnable;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.util.RawValue;
 
 /** Compares a running {@link StoredCluster} with its expected {@link Contents}, through the clients' protocols. */
 final class ContentsCheck {
@@ -78,8 +78,8 @@ final class ContentsCheck {
     JsonNode configs =
         cluster.http().getJson(base + partition.substring(0, partition.indexOf('/')), LIMIT).path("configs");
     // A broker of the last release has only JSON keys, and lacks the setting.
-    assertThat(configs.path("key.format").asText("json")).as("the key format of %s", partition).isEqualTo("json");
-    boolean compacted = configs.path("cleanup.policy").asText().contains("compact");
+    assertThat(configs.path("key.format").asString("json")).as("the key format of %s", partition).isEqualTo("json");
+    boolean compacted = configs.path("cleanup.policy").asString().contains("compact");
     JsonNode range = cluster.http().getJson(url + "/offsets", LIMIT);
     long start = range.path("beginning_offset").asLong();
     long end = range.path("end_offset").asLong();
@@ -88,7 +88,7 @@ final class ContentsCheck {
       String page = url + "/records?isolation=read_committed&offset=" + offset;
       Reply reply = Http.answered(page, cluster.http().get(page, BINARY, LIMIT));
       // Compaction may remove the earlier records of a key at any time.
-      reply.json().forEach(one -> lines.putLast(one.path(compacted ? "key" : "offset").asText(), line(one)));
+      reply.json().forEach(one -> lines.putLast(one.path(compacted ? "key" : "offset").asString(), line(one)));
       long next = reply.headers().firstValueAsLong("Next-Offset").orElseThrow();
       assertThat(next).as("the offset after %s", page).isGreaterThan(offset);
       offset = next;
@@ -98,10 +98,10 @@ final class ContentsCheck {
   }
 
   private static String line(JsonNode record) {
-    return List.of("offset", "timestamp", "key", "value").stream().map(field -> record.path(field).asText("null"))
+    return List.of("offset", "timestamp", "key", "value").stream().map(field -> record.path(field).asString("null"))
         .collect(Collectors.joining(" "))
         + record.path("headers").valueStream()
-            .map(header -> " " + header.path("key").asText() + "=" + header.path("value").asText("null"))
+            .map(header -> " " + header.path("key").asString() + "=" + header.path("value").asString("null"))
             .collect(Collectors.joining());
   }
 
@@ -165,13 +165,13 @@ final class ContentsCheck {
   /** Authenticates over HTTP, and with each of the user's SCRAM credentials over the Kafka protocol. */
   private void authenticate(String user, String password) {
     Http http = new Http(new Account(user, password));
-    eventually(() -> assertThat(http.getJson(url(cluster) + "/ottla/v1/me", LIMIT).path("principal").asText())
+    eventually(() -> assertThat(http.getJson(url(cluster) + "/ottla/v1/me", LIMIT).path("principal").asString())
         .isEqualTo("User:" + user));
     cluster.http().getJson(url(cluster) + "/v3/clusters/-/users", LIMIT).path("data").valueStream()
-        .filter(one -> one.path("user_name").asText().equals(user))
+        .filter(one -> one.path("user_name").asString().equals(user))
         .flatMap(one -> one.path("scram_mechanisms").valueStream()).forEach(mechanism -> {
           try (Admin admin = Admin.create(Map.of("bootstrap.servers", cluster.bootstrapServers(), "security.protocol",
-              "SASL_PLAINTEXT", "sasl.mechanism", mechanism.asText(), "sasl.jaas.config",
+              "SASL_PLAINTEXT", "sasl.mechanism", mechanism.asString(), "sasl.jaas.config",
               "org.apache.kafka.common.security.scram.ScramLoginModule required username=\"%s\" password=\"%s\";"
                   .formatted(user, password)))) {
             assertThat(admin.describeCluster().clusterId()).as("%s of %s", mechanism, user).succeedsWithin(LIMIT);

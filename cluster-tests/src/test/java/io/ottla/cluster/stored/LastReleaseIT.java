@@ -2,7 +2,6 @@ package io.ottla.cluster.stored;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import io.ottla.cluster.kit.ClusterHarness;
 import io.ottla.cluster.kit.Http;
 import io.ottla.cluster.kit.Node;
@@ -21,6 +20,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
+import tools.jackson.databind.JsonNode;
 
 /**
  * Mixes nodes of the last release and of this build. {@code cluster-tests/rolling-upgrade.sh} builds the release, and
@@ -145,7 +145,7 @@ class LastReleaseIT {
     Waiting.until(broker + " returns the remedy", LIMIT, () -> topics.get().contains(REMEDY), topics);
     assertThat(topics.get()).startsWith("503");
     assertThat(cluster.internal().isReady(broker)).isFalse();
-    assertThat(stored.read("/brokers").findValuesAsText("broker_id")).as("the unfenced brokers").hasSize(2)
+    assertThat(stored.read("/brokers").findValuesAsString("broker_id")).as("the unfenced brokers").hasSize(2)
         .doesNotContain(Integer.toString(broker.id()));
     assertThat(stored.level()).isEqualTo(stored.contents().level());
   }

@@ -2,8 +2,6 @@ package io.ottla.cluster.stored;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.ObjectMapper;
 import io.ottla.broker.remote.bucket.Content;
 import io.ottla.broker.remote.s3.S3Bucket;
 import io.ottla.cluster.kit.ClusterHarness;
@@ -12,6 +10,7 @@ import io.ottla.cluster.kit.Node;
 import io.ottla.cluster.kit.Operator;
 import io.ottla.cluster.kit.SeaweedFs;
 import io.ottla.cluster.kit.Waiting;
+import io.ottla.formats.json.JsonDefaults;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -24,6 +23,7 @@ import java.util.function.Predicate;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.function.ThrowingConsumer;
+import tools.jackson.databind.JsonNode;
 
 /** An unpacked copy of a sample in {@code stored-clusters}. Its nodes get new ports, and its bucket a new prefix. */
 final class StoredCluster {
@@ -52,7 +52,7 @@ final class StoredCluster {
     Files.createDirectories(home);
     assertThat(new ProcessBuilder("tar", "xzf", SAMPLES.resolve(name + ARCHIVE).toString(), "-C", home.toString())
         .inheritIO().start().waitFor()).as("the exit status of tar").isZero();
-    contents = new ObjectMapper().readValue(SAMPLES.resolve(name + ".json").toFile(), Contents.class);
+    contents = JsonDefaults.mapper().build().readValue(SAMPLES.resolve(name + ".json").toFile(), Contents.class);
     cluster = (Files.exists(home.resolve("data/node-101")) ? ClusterHarness.of(3, 3) : ClusterHarness.combined(3))
         .withKafka().with("authentication.mechanisms", "basic").with("authorizer", "none")
         .with("allow.anonymous", "true");

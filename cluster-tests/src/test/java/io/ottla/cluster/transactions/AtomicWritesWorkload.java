@@ -2,7 +2,6 @@ package io.ottla.cluster.transactions;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import io.ottla.cluster.faults.CheckedRun;
 import io.ottla.cluster.faults.ClientThreads;
 import io.ottla.cluster.faults.Workload;
@@ -21,6 +20,7 @@ import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.BooleanSupplier;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
+import tools.jackson.databind.JsonNode;
 
 /**
  * Runs the {@link Bank}, and repeats the transfers that have keys after the last fault. Every transfer must be stored

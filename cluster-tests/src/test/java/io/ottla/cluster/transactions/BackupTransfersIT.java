@@ -3,7 +3,6 @@ package io.ottla.cluster.transactions;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import io.ottla.cluster.kit.Fixture;
 import io.ottla.cluster.kit.Node;
 import io.ottla.cluster.kit.Ottla;
@@ -32,6 +31,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.api.io.TempDir;
+import tools.jackson.databind.JsonNode;
 
 /** Backs up a cluster while transactions write transfers to two topics, and count them in a group's offsets. */
 @Tag(Fixture.TAG)
@@ -75,14 +75,14 @@ class BackupTransfersIT {
     Path path = backup.resolve("topics/" + topic + ".ndjson.gz");
     try (InputStream file = new GZIPInputStream(Files.newInputStream(path))) {
       return WireJson.mapper().readerFor(JsonNode.class).<JsonNode>readValues(file).readAll().stream()
-          .map(record -> record.path("value").asText()).toList();
+          .map(record -> record.path("value").asString()).toList();
     }
   }
 
   /** Returns the transfers that the group's offsets count. */
   private static List<String> counted(Path backup) throws IOException {
     return WireJson.mapper().readTree(backup.resolve("cluster.json").toFile()).path("groups").valueStream()
-        .filter(group -> group.path("group").asText().equals("tellers"))
+        .filter(group -> group.path("group").asString().equals("tellers"))
         .flatMap(group -> group.path("offsets").valueStream())
         .flatMap(offset -> IntStream.rangeClosed(1, offset.path("offset").asInt())
             .mapToObj(count -> offset.path("partition").asInt() + "-" + count))

@@ -2,9 +2,8 @@ package io.ottla.cluster.transactions;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.ObjectMapper;
 import io.ottla.cluster.kit.Account;
+import io.ottla.formats.json.JsonDefaults;
 import java.io.IOException;
 import java.net.http.HttpClient;
 import java.net.http.HttpHeaders;
@@ -16,6 +15,8 @@ import java.util.Map;
 import java.util.Random;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentSkipListMap;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.ObjectMapper;
 
 /**
  * An application that uses only HTTP, at random brokers. Tellers write each transfer as a debit and a credit to two
@@ -26,7 +27,7 @@ final class Bank implements AutoCloseable {
   static final String JSON_RECORDS = "application/vnd.kafka.json.v2+json";
   static final int PARTITIONS = 3;
 
-  private static final ObjectMapper JSON = new ObjectMapper();
+  private static final ObjectMapper JSON = JsonDefaults.mapper().build();
   private static final int ACCOUNTS = 20;
 
   /** What the tellers know about a transfer. */
@@ -39,7 +40,7 @@ final class Bank implements AutoCloseable {
   /** @param status 0 if no response has arrived */
   record Response(int status, JsonNode body, HttpHeaders headers) {
     boolean isRejection() {
-      return body.path("outcome").asText().equals("refused");
+      return body.path("outcome").asString().equals("refused");
     }
 
     boolean isReplay() {
@@ -98,7 +99,7 @@ final class Bank implements AutoCloseable {
         send(anyBroker(random) + "/transactions?timeout=" + (fault == 0 ? 1 + random.nextInt(30) : 5_000), body,
             fault == 1 ? Duration.ofMillis(1 + random.nextInt(40)) : patience, headers);
     responses.merge(response.isReplay() ? "replayed"
-        : (response.body().path("error_code").asInt(response.status()) + " " + response.body().path("outcome").asText())
+        : (response.body().path("error_code").asInt(response.status()) + " " + response.body().path("outcome").asString())
             .strip(),
         1, Integer::sum);
     assertThat(response.status()).as(response.toString()).isIn(0, 200, 409, 429, 503);

@@ -1,17 +1,18 @@
 package io.ottla.common.wire;
 
-import com.fasterxml.jackson.core.JsonProcessingException;
-import com.fasterxml.jackson.databind.DeserializationFeature;
-import com.fasterxml.jackson.databind.ObjectMapper;
-import com.fasterxml.jackson.databind.SerializationFeature;
+import io.ottla.formats.json.JsonDefaults;
 import java.io.IOException;
+import tools.jackson.core.JacksonException;
+import tools.jackson.databind.DeserializationFeature;
+import tools.jackson.databind.ObjectMapper;
+import tools.jackson.databind.SerializationFeature;
 
 /**
  * The JSON codec for requests and responses between nodes. Unknown fields are ignored, so that a newer node can
  * communicate with an older node. This class is thread-safe.
  */
 public final class WireJson {
-  private static final ObjectMapper MAPPER = new ObjectMapper()
+  private static final ObjectMapper MAPPER = JsonDefaults.mapper().build()
       .disable(DeserializationFeature.FAIL_ON_UNKNOWN_PROPERTIES)
       .disable(SerializationFeature.FAIL_ON_EMPTY_BEANS);
 
@@ -26,7 +27,7 @@ public final class WireJson {
   public static byte[] write(Object value) {
     try {
       return MAPPER.writeValueAsBytes(value);
-    } catch (JsonProcessingException e) {
+    } catch (JacksonException e) {
       throw new IllegalStateException("wire record " + value.getClass().getSimpleName() + " cannot be written", e);
     }
   }

@@ -3,8 +3,8 @@ package io.ottla.controller.boot;
 import io.ottla.controller.runtime.LoopBeat;
 import java.util.List;
 import java.util.function.Supplier;
-import org.springframework.boot.actuate.health.Health;
-import org.springframework.boot.actuate.health.HealthIndicator;
+import org.springframework.boot.health.contributor.Health;
+import org.springframework.boot.health.contributor.HealthIndicator;
 
 /**
  * The liveness check, which reports whether the controller's thread loops are still making progress. It checks nothing

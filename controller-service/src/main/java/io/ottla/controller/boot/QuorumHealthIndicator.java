@@ -10,8 +10,8 @@ import io.ottla.controller.runtime.NodeState;
 import java.util.Optional;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
-import org.springframework.boot.actuate.health.Health;
-import org.springframework.boot.actuate.health.HealthIndicator;
+import org.springframework.boot.health.contributor.Health;
+import org.springframework.boot.health.contributor.HealthIndicator;
 
 /**
  * The readiness check, which reports whether this controller is participating in the quorum. A leader is ready when it

@@ -1,8 +1,5 @@
 package io.ottla.controller.http;
 
-import com.fasterxml.jackson.databind.DeserializationFeature;
-import com.fasterxml.jackson.databind.ObjectMapper;
-import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.ottla.common.wire.WireJson;
 import io.ottla.common.wire.replica.BinaryFrame;
 import io.ottla.controller.raft.EntryType;
@@ -20,6 +17,9 @@ import java.util.List;
 import java.util.UUID;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
+import tools.jackson.databind.DeserializationFeature;
+import tools.jackson.databind.ObjectMapper;
+import tools.jackson.databind.node.ObjectNode;
 
 /**
  * The JSON codec of Raft messages. Reading validates every field, so a faulty peer causes an {@link IOException} and

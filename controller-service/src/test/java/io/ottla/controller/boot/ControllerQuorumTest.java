@@ -265,8 +265,8 @@ final class ControllerQuorumTest {
         .await(client(id).get("/cluster/v1/metadata?fromIndex=1&maxBytes=10000000", CALL));
     for (MetadataFetchResponse.Entry entry : response.json(MetadataFetchResponse.class).entries()) {
       entry.records().forEach(change -> {
-        if (change.path("type").asText().equals("Topic")) {
-          names.add(change.path("name").asText());
+        if (change.path("type").asString().equals("Topic")) {
+          names.add(change.path("name").asString());
         }
       });
     }

@@ -157,7 +157,7 @@ class ScramControlTest {
 
   @Test
   void aRequestWithoutScramCredentialsOmitsTheirFields() {
-    assertThat(WireJson.mapper().valueToTree(NOTHING).fieldNames()).toIterable()
+    assertThat(WireJson.mapper().valueToTree(NOTHING).propertyNames())
         .containsExactlyInAnyOrder("users", "newKeys", "removedKeys", "newAcls", "removedAcls", "quotas");
   }
 

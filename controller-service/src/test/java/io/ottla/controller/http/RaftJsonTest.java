@@ -3,7 +3,6 @@ package io.ottla.controller.http;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.ottla.common.wire.WireJson;
 import io.ottla.common.wire.replica.BinaryFrame;
 import io.ottla.controller.raft.EntryType;
@@ -21,6 +20,7 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.UUID;
 import org.junit.jupiter.api.Test;
+import tools.jackson.databind.node.ObjectNode;
 
 /** The quorum's messages as JSON: nothing changes on the way, and nothing malformed gets through. */
 final class RaftJsonTest {
@@ -209,7 +209,7 @@ final class RaftJsonTest {
   private static void everyFieldOfAReplyMatters(RaftMessage.Request to, RaftMessage.Reply reply) throws IOException {
     ObjectNode whole = (ObjectNode) WireJson.mapper().readTree(RaftJson.write(reply));
     List<String> names = new ArrayList<>();
-    whole.fieldNames().forEachRemaining(names::add);
+    whole.propertyNames().forEach(names::add);
     for (String name : names) {
       ObjectNode without = whole.deepCopy();
       without.remove(name);
@@ -231,7 +231,7 @@ final class RaftJsonTest {
   private static void everyFieldMatters(byte[] body, Reader reader) throws IOException {
     ObjectNode whole = (ObjectNode) WireJson.mapper().readTree(body);
     List<String> names = new ArrayList<>();
-    whole.fieldNames().forEachRemaining(names::add);
+    whole.propertyNames().forEach(names::add);
     for (String name : names) {
       ObjectNode without = whole.deepCopy();
       without.remove(name);

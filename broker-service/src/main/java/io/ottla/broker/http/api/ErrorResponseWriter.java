@@ -2,7 +2,6 @@ package io.ottla.broker.http.api;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
-import com.fasterxml.jackson.databind.ObjectMapper;
 import io.ottla.broker.admission.ThrottledException;
 import io.ottla.common.error.ErrorCode;
 import io.ottla.common.error.OttlaException;
@@ -10,6 +9,7 @@ import io.ottla.common.error.Outcome;
 import io.ottla.common.http.HttpError;
 import io.ottla.common.memory.ExceedsBudgetException;
 import io.ottla.common.tomcat.AnyHostProtocol;
+import io.ottla.formats.json.JsonDefaults;
 import jakarta.servlet.http.HttpServletRequest;
 import jakarta.servlet.http.HttpServletResponse;
 import java.io.IOException;
@@ -17,6 +17,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.function.Function;
 import java.util.function.IntConsumer;
+import tools.jackson.databind.ObjectMapper;
 
 /**
  * Writes error responses: {@code {"error_code":40401,"message":"…","outcome":"refused"}}. The outcome is
@@ -26,7 +27,7 @@ public final class ErrorResponseWriter {
   /** Request attribute with the media type of the successful response, if it is not the path's default. */
   public static final String RESPONSE_TYPE = "io.ottla.answer.type";
 
-  private static final ObjectMapper JSON = new ObjectMapper();
+  private static final ObjectMapper JSON = JsonDefaults.mapper().build();
   private static final byte[] CODE = JsonBytes.ascii("{\"error_code\":");
   private static final byte[] MESSAGE = JsonBytes.ascii(",\"message\":");
   private static final byte[] REFUSED = JsonBytes.ascii(",\"outcome\":\"refused\"");

@@ -2,7 +2,6 @@ package io.ottla.broker.http.api;
 
 import static io.ottla.formats.text.ByteScan.unicodeLineBreak;
 
-import com.fasterxml.jackson.core.io.NumberOutput;
 import io.ottla.formats.text.ByteScan;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
@@ -15,6 +14,7 @@ import java.util.Base64;
 import java.util.List;
 import java.util.stream.LongStream;
 import org.jspecify.annotations.Nullable;
+import tools.jackson.core.io.NumberOutput;
 
 /**
  * An append-only buffer of UTF-8 JSON, for responses on the hot paths. The input is copied once, and no serializer

@@ -1,13 +1,5 @@
 package io.ottla.broker.http.api;
 
-import com.fasterxml.jackson.core.JsonLocation;
-import com.fasterxml.jackson.core.JsonProcessingException;
-import com.fasterxml.jackson.core.exc.InputCoercionException;
-import com.fasterxml.jackson.core.exc.StreamConstraintsException;
-import com.fasterxml.jackson.databind.JsonMappingException;
-import com.fasterxml.jackson.databind.PropertyNamingStrategies.SnakeCaseStrategy;
-import com.fasterxml.jackson.databind.exc.MismatchedInputException;
-import com.fasterxml.jackson.databind.exc.UnrecognizedPropertyException;
 import io.ottla.common.error.ErrorCode;
 import io.ottla.common.error.OttlaException;
 import io.ottla.formats.json.JsonLimits;
@@ -18,6 +10,14 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
+import tools.jackson.core.JacksonException;
+import tools.jackson.core.TokenStreamLocation;
+import tools.jackson.core.exc.InputCoercionException;
+import tools.jackson.core.exc.StreamConstraintsException;
+import tools.jackson.databind.DatabindException;
+import tools.jackson.databind.PropertyNamingStrategies.SnakeCaseStrategy;
+import tools.jackson.databind.exc.MismatchedInputException;
+import tools.jackson.databind.exc.UnrecognizedPropertyException;
 
 /** Translates Jackson's exceptions to messages that state what is wrong, where, and what to send instead. */
 public final class JsonErrors {
@@ -43,24 +43,24 @@ public final class JsonErrors {
   private JsonErrors() {
   }
 
-  static String describe(JsonProcessingException e) {
-    if (e instanceof JsonMappingException field) {
+  static String describe(JacksonException e) {
+    if (e instanceof DatabindException field) {
       return switch (e.getCause()) {
-        case JsonProcessingException cause -> describe(cause);
+        case JacksonException cause -> describe(cause);
         case OttlaException cause -> String.valueOf(cause.getMessage());
         case null, default -> describeField(field);
       };
     }
-    JsonLocation location = e.getLocation();
+    TokenStreamLocation location = e.getLocation();
     return describeSyntax(e, location == null ? "" : at(location.getLineNr(), location.getColumnNr()));
   }
 
   /** Describes a parser's error at this position, for a parser that has read only a part of the body. */
-  public static String describe(JsonProcessingException e, int line, int column) {
+  public static String describe(JacksonException e, int line, int column) {
     return describeSyntax(e, at(line, column));
   }
 
-  private static String describeSyntax(JsonProcessingException e, String at) {
+  private static String describeSyntax(JacksonException e, String at) {
     String message = String.valueOf(e.getOriginalMessage());
     if (e instanceof StreamConstraintsException) {
       return "The JSON body exceeds a limit (" + JsonLimits.MAX_DEPTH + " levels, numbers of "
@@ -116,15 +116,15 @@ public final class JsonErrors {
     }
   }
 
-  private static String describeField(JsonMappingException fault) {
+  private static String describeField(DatabindException fault) {
     if (fault instanceof UnrecognizedPropertyException unknown) {
       return "Unknown field '" + unknown.getPropertyName() + "'; there " + fields(unknown.getReferringClass());
     }
-    List<JsonMappingException.Reference> path = fault.getPath();
+    List<DatabindException.Reference> path = fault.getPath();
     if (path.isEmpty()) {
       return "The request body must be an object.";
     }
-    JsonMappingException.Reference last = path.getLast();
+    DatabindException.Reference last = path.getLast();
     Class<?> wanted = fault instanceof MismatchedInputException mismatch ? mismatch.getTargetType() : Object.class;
     if (last.getFieldName() == null) {
       String list = path.get(path.size() - 2).getFieldName();

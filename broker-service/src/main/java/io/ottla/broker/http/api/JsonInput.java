@@ -1,15 +1,16 @@
 package io.ottla.broker.http.api;
 
-import com.fasterxml.jackson.core.JsonFactory;
-import com.fasterxml.jackson.core.JsonParser;
-import com.fasterxml.jackson.core.JsonProcessingException;
-import com.fasterxml.jackson.core.json.DupDetector;
-import com.fasterxml.jackson.core.json.JsonReadContext;
 import io.ottla.common.error.ErrorCode;
 import io.ottla.formats.json.JsonLimits;
 import io.ottla.formats.text.Utf8;
 import java.io.IOException;
 import org.jspecify.annotations.Nullable;
+import tools.jackson.core.JacksonException;
+import tools.jackson.core.JsonParser;
+import tools.jackson.core.ObjectReadContext;
+import tools.jackson.core.json.DupDetector;
+import tools.jackson.core.json.JsonFactory;
+import tools.jackson.core.json.JsonReadContext;
 
 /** Parses JSON from clients strictly, in UTF-8 and within {@link JsonLimits}. */
 public final class JsonInput {
@@ -31,13 +32,13 @@ public final class JsonInput {
     if (!Utf8.isValid(body)) {
       throw ErrorCode.MALFORMED_BODY.exception("The body is not valid UTF-8.");
     }
-    try (JsonParser parser = STRICT.createParser(body)) {
+    try (JsonParser parser = STRICT.createParser(ObjectReadContext.empty(), body)) {
       T result = reading.read(parser);
       if (parser.nextToken() != null) {
         throw ErrorCode.MALFORMED_BODY.exception("The body has unexpected content after the end of the JSON value.");
       }
       return result;
-    } catch (JsonProcessingException e) {
+    } catch (JacksonException e) {
       throw ErrorCode.MALFORMED_BODY.exception(JsonErrors.describe(e));
     } catch (IOException | IllegalStateException e) {
       // The parser reads from an array, so the only remaining cause is its guard against hash collisions of names.
@@ -53,7 +54,7 @@ public final class JsonInput {
     if (!parser.currentToken().isStructStart()) {
       return;
     }
-    JsonReadContext level = (JsonReadContext) parser.getParsingContext();
+    JsonReadContext level = (JsonReadContext) parser.streamReadContext();
     DupDetector detector = level.getDupDetector();
     level.withDupDetector(null);
     while (!parser.nextToken().isStructEnd()) {

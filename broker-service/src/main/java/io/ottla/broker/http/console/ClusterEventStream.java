@@ -1,6 +1,5 @@
 package io.ottla.broker.http.console;
 
-import com.fasterxml.jackson.databind.ObjectMapper;
 import io.ottla.broker.admin.monitor.ClusterEvent;
 import io.ottla.broker.admin.monitor.EventFeed;
 import io.ottla.broker.admin.monitor.PartitionSummary;
@@ -17,6 +16,7 @@ import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
+import tools.jackson.databind.ObjectMapper;
 
 /**
  * Writes an {@link EventFeed} as server-sent events, on one virtual thread. The thread polls the feed, so the metadata

@@ -1,6 +1,5 @@
 package io.ottla.broker.http.console;
 
-import com.fasterxml.jackson.databind.ObjectMapper;
 import io.ottla.broker.admin.AdminFacade;
 import io.ottla.broker.admin.monitor.ChangeLog;
 import io.ottla.broker.admin.monitor.EventFeed;
@@ -33,6 +32,7 @@ import java.io.IOException;
 import org.jspecify.annotations.Nullable;
 import org.springframework.web.bind.annotation.GetMapping;
 import org.springframework.web.bind.annotation.RestController;
+import tools.jackson.databind.ObjectMapper;
 
 /** Opens streams of cluster events, which count against the limits of live tails. */
 @RestController

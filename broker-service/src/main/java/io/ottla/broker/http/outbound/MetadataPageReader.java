@@ -1,7 +1,5 @@
 package io.ottla.broker.http.outbound;
 
-import com.fasterxml.jackson.core.JsonParser;
-import com.fasterxml.jackson.core.JsonToken;
 import io.ottla.broker.catalog.MetadataSource.MetadataPage;
 import io.ottla.common.metadata.EntryId;
 import io.ottla.common.wire.LeaderAddress;
@@ -12,6 +10,8 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
+import tools.jackson.core.JsonParser;
+import tools.jackson.core.JsonToken;
 
 /**
  * A streaming parser for a {@link MetadataFetchResponse}. It builds no JSON tree: an entry's records stay unparsed
@@ -46,10 +46,10 @@ final class MetadataPageReader {
     LeaderAddress leader = null;
     List<MetadataPage.Entry> entries = null;
     EntryId previous = null;
-    for (String field = json.nextFieldName(); field != null; field = json.nextFieldName()) {
+    for (String field = json.nextName(); field != null; field = json.nextName()) {
       json.nextToken();
       switch (field) {
-        case "clusterId" -> clusterId = json.getText();
+        case "clusterId" -> clusterId = json.getString();
         case "term" -> term = json.getLongValue();
         case "commitIndex" -> commitIndex = json.getLongValue();
         case "logStartIndex" -> logStartIndex = json.getLongValue();
@@ -77,7 +77,7 @@ final class MetadataPageReader {
     Long index = null;
     Long term = null;
     byte[] records = null;
-    for (String field = json.nextFieldName(); field != null; field = json.nextFieldName()) {
+    for (String field = json.nextName(); field != null; field = json.nextName()) {
       json.nextToken();
       switch (field) {
         case "index" -> index = json.getLongValue();

@@ -5,12 +5,11 @@ import static java.nio.charset.StandardCharsets.UTF_16LE;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.ObjectMapper;
 import io.ottla.broker.records.produce.Acks;
 import io.ottla.broker.records.produce.Validation;
 import io.ottla.common.config.Dialect;
 import io.ottla.common.record.Record;
+import io.ottla.formats.json.JsonDefaults;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.OutputStream;
@@ -30,6 +29,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.EnumSource;
 import org.junit.jupiter.params.provider.ValueSource;
+import tools.jackson.databind.JsonNode;
 
 /** Producing bodies without an envelope. */
 class AnyBodyApiTest {
@@ -89,10 +89,10 @@ class AnyBodyApiTest {
   }
 
   private JsonNode rejected(HttpResponse<String> response, int status, int code) throws IOException {
-    JsonNode error = new ObjectMapper().readTree(response.body());
+    JsonNode error = JsonDefaults.mapper().build().readTree(response.body());
     assertThat(response.statusCode()).as(response.body()).isEqualTo(status);
     assertThat(error.path("error_code").asInt()).isEqualTo(code);
-    assertThat(error.path("outcome").asText()).isEqualTo("refused");
+    assertThat(error.path("outcome").asString()).isEqualTo("refused");
     assertThat(cluster.log).isEmpty();
     return error;
   }
@@ -143,7 +143,7 @@ class AnyBodyApiTest {
   @ParameterizedTest
   @ValueSource(strings = {JSON, NDJSON})
   void theErrorForConcatenatedFilesNamesTheByteOrderMark(String type) throws Exception {
-    assertThat(rejected(post("", type, "\uFEFF{}\r\n".repeat(2)), 400, 400).path("message").asText())
+    assertThat(rejected(post("", type, "\uFEFF{}\r\n".repeat(2)), 400, 400).path("message").asString())
         .contains("line 2", "byte order mark");
   }
 
@@ -159,7 +159,7 @@ class AnyBodyApiTest {
   void linesInUtf16WithoutAMarkNeedTheirByteOrder(String query) throws Exception {
     byte[] body = "one\ntwo\n".getBytes(UTF_16LE);
     for (String type : List.of("text/plain", "text/plain;charset=utf-8", "text/plain;charset=utf-16")) {
-      assertThat(rejected(post(query, type, body), 400, 400).path("message").asText())
+      assertThat(rejected(post(query, type, body), 400, 400).path("message").asString())
           .contains("without a byte order mark", ";charset=utf-16le");
     }
     post(query, "text/plain;charset=utf-16le", body);
@@ -184,7 +184,7 @@ class AnyBodyApiTest {
       "'', " + EVENT_TYPE + ", %s", "'', " + BATCH_TYPE + ", [%s]", "?split=none&key_field=id, " + JSON + ", %s"})
   void aValueMayHaveAThousandNestingLevelsWithOrWithoutAnArrayAroundIt(String query, String type, String body)
       throws Exception {
-    assertThat(rejected(post(query, type, body.formatted(nestedEvent(1_001))), 400, 400).path("message").asText())
+    assertThat(rejected(post(query, type, body.formatted(nestedEvent(1_001))), 400, 400).path("message").asString())
         .contains("1000 levels");
     rejected(post(query, type, body.formatted(EVENT + ",\"data\":[[")), 400, 400);
     post(query, type, body.formatted(nestedEvent(1_000)));
@@ -217,7 +217,7 @@ class AnyBodyApiTest {
   void anEnvelopeIsStoredOnlyWithSplit(String envelope) throws Exception {
     String body = envelope.replace('\'', '"');
     for (String type : List.of(JSON, "application/x-www-form-urlencoded")) {
-      assertThat(rejected(post("", type, body), 400, 400).path("message").asText())
+      assertThat(rejected(post("", type, body), 400, 400).path("message").asString())
           .contains("POST /topics/{topic}", "split=none");
     }
     rejected(post("?skip_invalid=true", JSON, body), 400, 400);
@@ -299,7 +299,7 @@ class AnyBodyApiTest {
   @ValueSource(strings = {"Authorization", "a,+proxy-authorization", "Cookie", "Ottla-Session", "X-Api-Key",
       "X-Gitlab-Token", "ottla-deliver-at", "ce_type", "*", "", "a,,b"})
   void credentialsAndMalformedNamesCannotBeStored(String names) throws Exception {
-    assertThat(rejected(post("?store_headers=" + names, JSON, "1"), 400, 400).path("message").asText())
+    assertThat(rejected(post("?store_headers=" + names, JSON, "1"), 400, 400).path("message").asString())
         .contains("store_headers");
   }
 

@@ -4,11 +4,10 @@ import static io.ottla.broker.schema.TestSchemas.ORDER;
 import static io.ottla.broker.schema.TestSchemas.json;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.ObjectMapper;
 import io.ottla.broker.runtime.SingleBroker;
 import io.ottla.common.config.Dialect;
 import io.ottla.common.metadata.MetadataRecord.SchemaRecord;
+import io.ottla.formats.json.JsonDefaults;
 import java.net.URI;
 import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
@@ -18,6 +17,7 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import tools.jackson.databind.JsonNode;
 
 /** A topic's schema on the endpoints for any body, against a real leader. */
 class AnyBodySchemaApiTest {
@@ -67,11 +67,11 @@ class AnyBodySchemaApiTest {
 
   /** Returns the record and the path of each violation in the response to a request that wrote nothing. */
   private List<String> violations(HttpResponse<String> response) throws Exception {
-    JsonNode error = new ObjectMapper().readTree(response.body());
+    JsonNode error = JsonDefaults.mapper().build().readTree(response.body());
     assertThat(response.statusCode()).as(response.body()).isEqualTo(422);
-    assertThat(error.path("outcome").asText()).isEqualTo("refused");
+    assertThat(error.path("outcome").asString()).isEqualTo("refused");
     assertThat(broker.values()).isEmpty();
-    return error.path("errors").valueStream().map(one -> one.path("record") + one.path("path").asText()).toList();
+    return error.path("errors").valueStream().map(one -> one.path("record") + one.path("path").asString()).toList();
   }
 
   @Test

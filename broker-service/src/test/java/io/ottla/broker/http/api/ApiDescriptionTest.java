@@ -2,12 +2,11 @@ package io.ottla.broker.http.api;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.ObjectMapper;
 import io.ottla.broker.http.api.ApiDocument.Operation;
 import io.ottla.common.error.ErrorCode;
 import io.ottla.common.error.OttlaException;
 import io.ottla.common.metadata.MetadataRecord;
+import io.ottla.formats.json.JsonDefaults;
 import io.swagger.v3.oas.annotations.Hidden;
 import java.net.http.HttpRequest;
 import java.net.http.HttpRequest.BodyPublishers;
@@ -25,13 +24,15 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.springframework.core.io.ClassPathResource;
 import org.springframework.web.method.HandlerMethod;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.ObjectMapper;
 
 /**
  * The OpenAPI document tells the truth. {@link ApiServer} compares every answer that any test gets with it; here every
  * operation is called, with its own examples and with whatever it refuses.
  */
 class ApiDescriptionTest {
-  private static final ObjectMapper MAPPER = new ObjectMapper();
+  private static final ObjectMapper MAPPER = JsonDefaults.mapper().build();
   /** Their examples need a reassignment, a controller or another thing that the fake cluster does not have. */
   private static final Set<String> ABOUT_CHANGES_UNDER_WAY = Set.of("describeReassignment", "describeDecommission",
       "cancelDecommission", "describeTransaction", "abortTransaction", "deleteGroup",
@@ -60,14 +61,14 @@ class ApiDescriptionTest {
   @Test
   void everyOperationIsDescribedUnderANameThatStays() throws Exception {
     ApiDocument document = ApiServer.document();
-    assertThat(document.json().path("openapi").asText()).startsWith("3.1");
-    List<String> tags = document.json().path("tags").findValuesAsText("name");
+    assertThat(document.json().path("openapi").asString()).startsWith("3.1");
+    List<String> tags = document.json().path("tags").findValuesAsString("name");
     assertThat(document.operations()).allSatisfy(operation -> {
-      assertThat(operation.node().path("summary").asText()).as(operation.toString()).isNotBlank();
-      assertThat(tags).as(operation.toString()).contains(operation.node().path("tags").path(0).asText());
+      assertThat(operation.node().path("summary").asString()).as(operation.toString()).isNotBlank();
+      assertThat(tags).as(operation.toString()).contains(operation.node().path("tags").path(0).asString());
     });
     // Springdoc generates an id for an operation that has none, and appends a number to an id that occurs twice.
-    assertThat(document.operations()).extracting(operation -> operation.node().path("operationId").asText())
+    assertThat(document.operations()).extracting(operation -> operation.node().path("operationId").asString())
         .doesNotHaveDuplicates().containsExactlyInAnyOrderElementsOf(declaredOperationIds());
   }
 
@@ -86,17 +87,17 @@ class ApiDescriptionTest {
     ApiDocument document = ApiServer.document();
     List<String> names = new ArrayList<>();
     for (Operation operation : document.operations()) {
-      StringBuilder line = new StringBuilder(operation + " " + operation.node().path("operationId").asText());
+      StringBuilder line = new StringBuilder(operation + " " + operation.node().path("operationId").asString());
       // Optional parameters may follow the released parameters, which keep their positions.
       for (JsonNode parameter : operation.node().path("parameters")) {
         if (!parameter.path("required").asBoolean()) {
           names.add(line.toString());
         }
-        line.append(' ').append(parameter.path("name").asText());
+        line.append(' ').append(parameter.path("name").asString());
       }
       names.add(line.toString());
     }
-    document.json().at("/components/schemas").fieldNames().forEachRemaining(name -> names.add("schema " + name));
+    document.json().at("/components/schemas").propertyNames().forEach(name -> names.add("schema " + name));
     assertThat(names).containsAll(new ClassPathResource("generated-names.txt", getClass())
         .getContentAsString(StandardCharsets.UTF_8).lines().toList());
   }
@@ -127,7 +128,7 @@ class ApiDescriptionTest {
         }
         continue;
       }
-      if (operation.node().path("operationId").asText().equals("describeSchema")) {
+      if (operation.node().path("operationId").asString().equals("describeSchema")) {
         cluster.change(
             List.of(new MetadataRecord.SchemaRecord(cluster.image().topic("orders").orElseThrow().id(), 1, "{}")));
       }
@@ -136,7 +137,7 @@ class ApiDescriptionTest {
       List<Map.Entry<String, String>> bodies = operation.bodies();
       for (Map.Entry<String, String> body : bodies.isEmpty() ? List.of(Map.entry("", "")) : bodies) {
         HttpResponse<String> answer = call(operation, url, body.getKey(), body.getValue());
-        if (!ABOUT_CHANGES_UNDER_WAY.contains(operation.node().path("operationId").asText())) {
+        if (!ABOUT_CHANGES_UNDER_WAY.contains(operation.node().path("operationId").asString())) {
           assertThat(answer.statusCode()).as(operation + " " + body + " " + answer.body()).isBetween(200, 299);
         }
       }
@@ -184,9 +185,9 @@ class ApiDescriptionTest {
     List<String> urls = new ArrayList<>();
     String example = operation.example();
     for (JsonNode parameter : operation.node().path("parameters")) {
-      String name = parameter.path("name").asText();
+      String name = parameter.path("name").asString();
       for (String wrong : new String[] {"nope", "99"}) {
-        urls.add(parameter.path("in").asText().equals("query")
+        urls.add(parameter.path("in").asString().equals("query")
             ? example.replaceAll("[?].*", "") + "?" + name + "=" + wrong
             : new Operation(operation.path().replace("{" + name + "}", wrong), "", operation.node()).example());
       }

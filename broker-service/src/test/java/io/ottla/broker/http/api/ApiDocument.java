@@ -1,9 +1,6 @@
 package io.ottla.broker.http.api;
 
-import com.fasterxml.jackson.core.JsonProcessingException;
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.ObjectMapper;
-import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.ottla.formats.json.JsonDefaults;
 import java.net.http.HttpResponse;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -14,6 +11,10 @@ import java.util.Map;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.regex.Pattern;
+import tools.jackson.core.JacksonException;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.ObjectMapper;
+import tools.jackson.databind.node.ObjectNode;
 import wiremock.com.networknt.schema.InputFormat;
 import wiremock.com.networknt.schema.JsonSchema;
 import wiremock.com.networknt.schema.JsonSchemaFactory;
@@ -24,7 +25,7 @@ import wiremock.com.networknt.schema.SpecVersion;
  * judges with the JSON Schema validator that WireMock brings. Not thread-safe.
  */
 public final class ApiDocument {
-  private static final ObjectMapper MAPPER = new ObjectMapper();
+  private static final ObjectMapper MAPPER = JsonDefaults.mapper().build();
   /** Headers that HTTP itself, Spring's caution (for paths that end like a file's name) or every answer may have. */
   private static final Set<String> COMMON_HEADERS = Set.of("content-type", "content-length", "transfer-encoding",
       "date",
@@ -52,7 +53,7 @@ public final class ApiDocument {
   /** One operation, with its own examples. */
   public record Operation(String path, String method, JsonNode node) {
     public String id() {
-      return node.path("operationId").asText();
+      return node.path("operationId").asString();
     }
 
     /** The path with the example of each parameter in it; query parameters that have an example are sent too. */
@@ -60,11 +61,11 @@ public final class ApiDocument {
       String url = path;
       StringBuilder query = new StringBuilder();
       for (JsonNode parameter : node.path("parameters")) {
-        String name = parameter.path("name").asText();
-        if (parameter.path("in").asText().equals("path")) {
-          url = url.replace("{" + name + "}", parameter.path("example").asText("?"));
+        String name = parameter.path("name").asString();
+        if (parameter.path("in").asString().equals("path")) {
+          url = url.replace("{" + name + "}", parameter.path("example").asString("?"));
         } else if (parameter.has("example")) {
-          query.append(query.isEmpty() ? '?' : '&').append(name).append('=').append(parameter.path("example").asText());
+          query.append(query.isEmpty() ? '?' : '&').append(name).append('=').append(parameter.path("example").asString());
         }
       }
       return url + query;
@@ -180,13 +181,13 @@ public final class ApiDocument {
 
   /** What a reference stands for. */
   public JsonNode resolve(JsonNode node) {
-    return node.has("$ref") ? document.at(node.path("$ref").asText().substring(1)) : node;
+    return node.has("$ref") ? document.at(node.path("$ref").asString().substring(1)) : node;
   }
 
   private static JsonNode parse(String json) {
     try {
       return MAPPER.readTree(json);
-    } catch (JsonProcessingException e) {
+    } catch (JacksonException e) {
       throw new IllegalArgumentException("not JSON: " + json, e);
     }
   }

@@ -2,8 +2,8 @@ package io.ottla.broker.http.api;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import com.fasterxml.jackson.databind.ObjectMapper;
 import io.ottla.broker.http.api.ApiDocument.Operation;
+import io.ottla.formats.json.JsonDefaults;
 import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Test;
@@ -12,7 +12,7 @@ import org.junit.jupiter.api.Test;
 class ApiGroupsTest {
   private static List<ApiDocument> groups() throws Exception {
     List<ApiDocument> groups = new ArrayList<>();
-    for (String url : new ObjectMapper().readTree(ApiServer.get("/openapi/groups").body()).findValuesAsText("url")) {
+    for (String url : JsonDefaults.mapper().build().readTree(ApiServer.get("/openapi/groups").body()).findValuesAsString("url")) {
       groups.add(new ApiDocument(ApiServer.get(url.substring("..".length())).body()));
     }
     return groups;

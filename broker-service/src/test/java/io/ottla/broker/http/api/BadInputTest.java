@@ -2,10 +2,9 @@ package io.ottla.broker.http.api;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.ObjectMapper;
 import io.ottla.common.error.ErrorCode;
 import io.ottla.common.error.OttlaException;
+import io.ottla.formats.json.JsonDefaults;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.net.InetAddress;
@@ -22,6 +21,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.Arguments;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.MethodSource;
+import tools.jackson.databind.JsonNode;
 
 /** Everything a client can get wrong: the documented status and number, a message, and no trace of the inside. */
 @Tag("tomcat")
@@ -52,11 +52,11 @@ class BadInputTest {
   }
 
   private static void assertErrorBody(String body, int errorCode) throws IOException {
-    JsonNode error = new ObjectMapper().readTree(body);
+    JsonNode error = JsonDefaults.mapper().build().readTree(body);
     assertThat(error.path("error_code").intValue()).as(body).isEqualTo(errorCode);
-    assertThat(error.path("outcome").textValue()).as(body).isIn("refused", "unknown");
-    assertThat(error.path("message").isTextual()).isTrue();
-    assertThat(error.path("message").textValue()).isNotBlank();
+    assertThat(error.path("outcome").stringValue()).as(body).isIn("refused", "unknown");
+    assertThat(error.path("message").isString()).isTrue();
+    assertThat(error.path("message").stringValue()).isNotBlank();
     assertThat(body)
         .doesNotContainPattern("java\\.|io\\.ottla|jackson|springframework|apache|Exception|\\bat [a-z]+\\.");
   }
@@ -73,7 +73,7 @@ class BadInputTest {
   void malformedJsonIsRefusedWithWhatIsWrongInIt(String body, String cause) throws Exception {
     HttpResponse<String> response = ApiServer.post("/topics/orders", JSON, body);
     assertRefused(response, 400, 400, V2);
-    assertThat(new ObjectMapper().readTree(response.body()).path("message").textValue()).contains("at line 1")
+    assertThat(JsonDefaults.mapper().build().readTree(response.body()).path("message").stringValue()).contains("at line 1")
         .contains(cause);
   }
 

@@ -2,8 +2,6 @@ package io.ottla.broker.http.api;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.ObjectMapper;
 import io.ottla.broker.security.AuditLines;
 import io.ottla.common.security.Acl;
 import io.ottla.common.security.AclOperation;
@@ -11,6 +9,7 @@ import io.ottla.common.security.ResourceType;
 import io.ottla.common.wire.admin.BalanceRequest;
 import io.ottla.common.wire.admin.BalanceResponse.Kind;
 import io.ottla.common.wire.admin.BalanceResponse.Obstacle;
+import io.ottla.formats.json.JsonDefaults;
 import java.net.http.HttpResponse;
 import java.util.List;
 import java.util.Map;
@@ -20,6 +19,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
+import tools.jackson.databind.JsonNode;
 
 /** The route {@code balance} on a broker with ACLs. */
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
@@ -52,7 +52,7 @@ class BalanceApiTest {
 
   private static JsonNode json(HttpResponse<String> response, int status) throws Exception {
     assertThat(response.statusCode()).as(response.body()).isEqualTo(status);
-    return new ObjectMapper().readTree(response.body());
+    return JsonDefaults.mapper().build().readTree(response.body());
   }
 
   @Test
@@ -83,9 +83,9 @@ class BalanceApiTest {
   void aRunThatCannotStartIsAConflictAndIsNotAudited() throws Exception {
     server.cluster.obstacles = List.of(new Obstacle(Kind.TOO_MANY_FENCED, "2 of 4 brokers are fenced."));
     try (AuditLines audit = new AuditLines()) {
-      assertThat(json(post("admin"), 409).path("message").asText()).isEqualTo("2 of 4 brokers are fenced.");
+      assertThat(json(post("admin"), 409).path("message").asString()).isEqualTo("2 of 4 brokers are fenced.");
       assertThat(audit.of("changed")).isEmpty();
     }
-    assertThat(json(server.get("admin", BALANCE), 200).at("/obstacles/0/reason").asText()).isEqualTo("TOO_MANY_FENCED");
+    assertThat(json(server.get("admin", BALANCE), 200).at("/obstacles/0/reason").asString()).isEqualTo("TOO_MANY_FENCED");
   }
 }

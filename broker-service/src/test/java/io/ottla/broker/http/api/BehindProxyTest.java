@@ -2,14 +2,13 @@ package io.ottla.broker.http.api;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.ObjectMapper;
 import io.ottla.common.metadata.MetadataRecord;
 import io.ottla.common.security.Acl;
 import io.ottla.common.security.AclOperation;
 import io.ottla.common.security.PatternType;
 import io.ottla.common.security.Permission;
 import io.ottla.common.security.ResourceType;
+import io.ottla.formats.json.JsonDefaults;
 import java.net.InetAddress;
 import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
@@ -20,6 +19,8 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.ObjectMapper;
 
 /**
  * A broker with authentication and ACLs, behind a trusted proxy at 127.0.0.1 that serves it as
@@ -28,7 +29,7 @@ import org.junit.jupiter.api.TestInstance;
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 @Tag("security")
 class BehindProxyTest {
-  private static final ObjectMapper JSON = new ObjectMapper();
+  private static final ObjectMapper JSON = JsonDefaults.mapper().build();
 
   private final ClosedServer server = new ClosedServer(Map.of("http.trusted.proxies", "127.0.0.1"));
 
@@ -47,10 +48,10 @@ class BehindProxyTest {
 
   @Test
   void everyLinkKeepsTheForwardedHostAndPrefix() throws Exception {
-    assertThat(json(send(proxied("alice", "/kafka/v3/clusters/c1/topics/a-1"))).at("/partitions/related").asText())
+    assertThat(json(send(proxied("alice", "/kafka/v3/clusters/c1/topics/a-1"))).at("/partitions/related").asString())
         .isEqualTo("https://gate/logs/kafka/v3/clusters/c1/topics/a-1/partitions");
     assertThat(json(send(proxied("alice", "/consumers/ga").header("Content-Type", MediaTypes.V2)
-        .POST(HttpRequest.BodyPublishers.ofString("{\"name\":\"c\"}")))).path("base_uri").asText())
+        .POST(HttpRequest.BodyPublishers.ofString("{\"name\":\"c\"}")))).path("base_uri").asString())
         .isEqualTo("https://gate/logs/consumers/ga/instances/c");
     for (String path : List.of("/topics/a-1/records", "/topics/a-1/partitions/0/records")) {
       assertThat(send(proxied("alice", path + "?offset=earliest&timeout=0")).headers().firstValue("Link"))
@@ -58,9 +59,9 @@ class BehindProxyTest {
     }
     assertThat(send(proxied("", "/swagger-ui.html")).headers().firstValue("Location"))
         .hasValue("/logs/swagger-ui/index.html");
-    assertThat(json(send(proxied("", "/openapi"))).at("/servers/0/url").asText()).isEqualTo("/logs");
-    assertThat(json(server.get("", "/openapi")).at("/servers/0/url").asText()).isEqualTo("/");
-    assertThat(json(send(proxied("", "/openapi/swagger-config"))).path("url").asText()).isEqualTo("../openapi");
+    assertThat(json(send(proxied("", "/openapi"))).at("/servers/0/url").asString()).isEqualTo("/logs");
+    assertThat(json(server.get("", "/openapi")).at("/servers/0/url").asString()).isEqualTo("/");
+    assertThat(json(send(proxied("", "/openapi/swagger-config"))).path("url").asString()).isEqualTo("../openapi");
   }
 
   @Test
@@ -79,7 +80,7 @@ class BehindProxyTest {
   void swaggerUiLoadsWithoutCredentialsAndOffersTheEnabledMechanisms() throws Exception {
     assertThat(server.get("", "/swagger-ui/index.html").statusCode()).isEqualTo(200);
     JsonNode api = json(server.get("", "/openapi"));
-    assertThat(api.at("/components/securitySchemes").fieldNames()).toIterable().containsExactly("basic");
+    assertThat(api.at("/components/securitySchemes").propertyNames()).containsExactly("basic");
     assertThat(api.path("security")).hasToString("[{\"basic\":[]}]");
     for (String path : List.of("/swagger-ui/../topics", "/swagger-ui/%2e%2e/topics", "/openapi/../topics")) {
       assertThat(server.get("", path).statusCode()).as(path).isEqualTo(401);
@@ -98,11 +99,11 @@ class BehindProxyTest {
     server.cluster.change(List.of(ClosedServer.allow("bob", AclOperation.DESCRIBE_CONFIGS, ResourceType.TOPIC, "b1")));
     assertThat(json(server.get("bob", "/v3/clusters/c1/topics/-/configs")).path("data"))
         .isEqualTo(json(server.get("bob", "/v3/clusters/c1/topics/b1/configs")).path("data")).isNotEmpty();
-    assertThat(json(server.get("admin", "/v3/clusters/c1/topics/-/configs")).findValuesAsText("topic_name"))
+    assertThat(json(server.get("admin", "/v3/clusters/c1/topics/-/configs")).findValuesAsString("topic_name"))
         .contains("a-1", "a-2", "b1");
     assertThat(server.get("bob", "/v3/clusters/c1/brokers/-/configs").statusCode()).isEqualTo(403);
     assertThat(json(server.get("admin", "/v3/clusters/c1/brokers/-/configs")).path("data"))
-        .filteredOn(config -> config.path("name").asText().equals("node.id"))
+        .filteredOn(config -> config.path("name").asString().equals("node.id"))
         .hasSize(server.cluster.image().brokers().size());
   }
 

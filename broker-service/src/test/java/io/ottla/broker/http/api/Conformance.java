@@ -2,8 +2,8 @@ package io.ottla.broker.http.api;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import com.fasterxml.jackson.databind.ObjectMapper;
 import io.ottla.common.config.Dialect;
+import io.ottla.formats.json.JsonDefaults;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.InputStream;
@@ -23,13 +23,14 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.zip.GZIPOutputStream;
+import tools.jackson.databind.ObjectMapper;
 
 /**
  * The table {@code conformance.txt}, which says itself how it is to be read: calls and what they must get, for whatever
  * cluster is asked.
  */
 public final class Conformance {
-  private static final ObjectMapper MAPPER = new ObjectMapper();
+  private static final ObjectMapper MAPPER = JsonDefaults.mapper().build();
   private static final String FILE = "conformance.txt";
   private static final String V2 = "application/vnd.kafka.v2+json";
   private static final String CONSUMER = "/consumers/{g}/instances/c";

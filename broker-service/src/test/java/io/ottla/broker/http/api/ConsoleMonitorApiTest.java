@@ -1,10 +1,9 @@
 package io.ottla.broker.http.api;
 
 import static java.util.concurrent.CompletableFuture.completedFuture;
-import static org.awaitility.Awaitility.await;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import io.ottla.broker.admin.monitor.FakeNodes;
 import io.ottla.broker.admin.monitor.Statuses;
 import io.ottla.broker.catalog.MetadataSource.MetadataPage;
@@ -40,6 +39,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import tools.jackson.databind.JsonNode;
 
 /** The console's views of the cluster and its event stream, with authentication and ACLs. */
 @Tag("console")
@@ -76,7 +76,7 @@ class ConsoleMonitorApiTest {
   }
 
   private static List<String> names(String user, String query) throws Exception {
-    return get(user, "topics?" + query).findValuesAsText("name");
+    return get(user, "topics?" + query).findValuesAsString("name");
   }
 
   private static JsonNode json(String text) throws Exception {
@@ -129,7 +129,7 @@ class ConsoleMonitorApiTest {
         List.of("orders:0"))));
     assertThat(get("alice", "overview").path("recovery_in_progress").asBoolean()).isTrue();
     assertThat(get("admin", "brokers").path("brokers").path(0).path("kept_logs").asInt()).isEqualTo(2);
-    assertThat(get("admin", "brokers").at("/brokers/0/diverged_replicas/0").asText()).isEqualTo("orders:0");
+    assertThat(get("admin", "brokers").at("/brokers/0/diverged_replicas/0").asString()).isEqualTo("orders:0");
     change(QuorumRecovery.recordOfFinish());
     assertThat(get("alice", "overview").path("recovery_in_progress").asBoolean()).isFalse();
   }
@@ -164,22 +164,22 @@ class ConsoleMonitorApiTest {
 
     nodes.usageRequests.clear();
     JsonNode bySize = get("admin", "topics?sort=-bytes");
-    assertThat(bySize.findValuesAsText("name")).containsExactly("b1", "a-1", "__internal", "a-2", "orders");
-    assertThat(bySize.findValuesAsText("bytes")).containsExactly("500", "300", "null", "null", "null");
+    assertThat(bySize.findValuesAsString("name")).containsExactly("b1", "a-1", "__internal", "a-2", "orders");
+    assertThat(bySize.findValuesAsString("bytes")).containsExactly("500", "300", "null", "null", "null");
     assertThat(bySize.at("/topics/4/retention_ms").asLong()).isEqualTo(1000);
-    assertThat(bySize.at("/topics/4/cleanup_policy").asText()).isEqualTo("delete");
+    assertThat(bySize.at("/topics/4/cleanup_policy").asString()).isEqualTo("delete");
     assertThat(nodes.usageRequests).extracting(UsageRequest::brokerId).containsExactly(1, 3);
   }
 
   @Test
   void partitionsAreFilteredAndPaged() throws Exception {
-    assertThat(get("bob", "partitions").findValuesAsText("topic")).containsExactly("b1");
+    assertThat(get("bob", "partitions").findValuesAsString("topic")).containsExactly("b1");
     assertThat(get("admin", "partitions?problem=offline")).isEqualTo(json("""
         {'total':1,'partitions':[{'topic':'orders','partition':1,'leader':null,'leader_epoch':0,'isr':[2],
         'replicas':[2,3,1]}]}"""));
     JsonNode page = get("admin", "partitions?broker=2&page=2&page_size=2");
     assertThat(page.path("total").asInt()).isEqualTo(5);
-    assertThat(page.findValuesAsText("topic")).containsExactly("b1", "orders");
+    assertThat(page.findValuesAsString("topic")).containsExactly("b1", "orders");
   }
 
   @Test
@@ -207,9 +207,9 @@ class ConsoleMonitorApiTest {
         'reachable':true,'log_bytes':10,'disk_total_bytes':100,'disk_usable_bytes':60,'heap_used_bytes':7,
         'heap_max_bytes':9,'kept_logs':0,'version':null,'kafka_listeners':{},'degraded_reason':null,
         'full_log_dirs':[]}"""));
-    assertThat(brokers.findValuesAsText("state")).containsExactly("ACTIVE", "ACTIVE", "ACTIVE", "FENCED");
-    assertThat(brokers.findValuesAsText("reachable")).containsExactly("true", "true", "false", "false");
-    assertThat(brokers.findValuesAsText("disk_usable_bytes")).containsExactly("60", "null", "null", "null");
+    assertThat(brokers.findValuesAsString("state")).containsExactly("ACTIVE", "ACTIVE", "ACTIVE", "FENCED");
+    assertThat(brokers.findValuesAsString("reachable")).containsExactly("true", "true", "false", "false");
+    assertThat(brokers.findValuesAsString("disk_usable_bytes")).containsExactly("60", "null", "null", "null");
   }
 
   @Test
@@ -219,10 +219,10 @@ class ConsoleMonitorApiTest {
     JsonNode quorum = get("admin", "quorum");
     assertThat(quorum.path("leader_id").isNull()).isTrue();
     assertThat(quorum.path("term").asLong()).isEqualTo(4);
-    assertThat(quorum.findValuesAsText("role")).containsExactly("PRE_CANDIDATE", "CANDIDATE", "null");
+    assertThat(quorum.findValuesAsString("role")).containsExactly("PRE_CANDIDATE", "CANDIDATE", "null");
 
     nodes.status.put(2, completedFuture(Statuses.of(2, "LEADER", 40, 2)));
-    assertThat(get("admin", "quorum").path("history").findValuesAsText("term")).endsWith("40");
+    assertThat(get("admin", "quorum").path("history").findValuesAsString("term")).endsWith("40");
   }
 
   private static MetadataPage.Entry entry(long index, MetadataRecord... records) {
@@ -239,7 +239,7 @@ class ConsoleMonitorApiTest {
     assertThat(get("alice", "metadata?max=2")).isEqualTo(json("""
         {'entries':[{'index':5,'term':2,'records':[{'type':'User','name':'zoe','enabled':true}]},
         {'index':6,'term':2,'records':[]}],'next':7,'log_start_index':5,'commit_index':7}"""));
-    assertThat(get("admin", "metadata?from=6").findValuesAsText("topic")).containsExactly("b1");
+    assertThat(get("admin", "metadata?from=6").findValuesAsString("topic")).containsExactly("b1");
     assertThat(get("admin", "metadata?from=8").path("next").asLong()).isEqualTo(8);
     HttpResponse<String> trimmed = server.get("admin", "/ottla/v1/metadata?from=4");
     assertThat(trimmed.statusCode()).isEqualTo(410);
@@ -344,10 +344,10 @@ class ConsoleMonitorApiTest {
 
     JsonNode all = get("admin", "history").path("changes");
     assertThat(all.at("/0/partitions").asInt()).isEqualTo(2);
-    assertThat(all.findValuesAsText("name")).startsWith("b1", "a-2");
+    assertThat(all.findValuesAsString("name")).startsWith("b1", "a-2");
     JsonNode own = get("alice", "history").path("changes");
     assertThat(own.at("/0/partitions").asInt()).isEqualTo(1);
-    assertThat(own.at("/1/topic/name").asText()).isEqualTo("a-2");
+    assertThat(own.at("/1/topic/name").asString()).isEqualTo("a-2");
     assertThat(own.toString()).doesNotContain("b1", "broker_id");
   }
 }

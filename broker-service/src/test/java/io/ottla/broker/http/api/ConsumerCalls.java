@@ -3,12 +3,13 @@ package io.ottla.broker.http.api;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import com.fasterxml.jackson.databind.ObjectMapper;
 import io.ottla.common.record.Record;
+import io.ottla.formats.json.JsonDefaults;
 import java.net.http.HttpRequest;
 import java.net.http.HttpRequest.BodyPublishers;
 import java.net.http.HttpResponse;
 import java.util.List;
+import tools.jackson.databind.ObjectMapper;
 
 /**
  * Requests of the consumer {@code c} in the group {@code g}, against an empty cluster. Bodies are written with single
@@ -17,7 +18,7 @@ import java.util.List;
 class ConsumerCalls {
   static final String GROUP = "/consumers/g";
   static final String CONSUMER = GROUP + "/instances/c";
-  private static final ObjectMapper MAPPER = new ObjectMapper();
+  private static final ObjectMapper MAPPER = JsonDefaults.mapper().build();
 
   final FakeCluster cluster = ApiServer.freshCluster();
 
@@ -55,7 +56,7 @@ class ConsumerCalls {
   }
 
   static List<Long> offsets(HttpResponse<String> response) throws Exception {
-    return MAPPER.readTree(response.body()).findValuesAsText("offset").stream().map(Long::valueOf).toList();
+    return MAPPER.readTree(response.body()).findValuesAsString("offset").stream().map(Long::valueOf).toList();
   }
 
   static List<Long> committed() throws Exception {

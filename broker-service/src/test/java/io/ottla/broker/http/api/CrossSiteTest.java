@@ -2,9 +2,8 @@ package io.ottla.broker.http.api;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.ObjectMapper;
 import io.ottla.common.config.Dialect;
+import io.ottla.formats.json.JsonDefaults;
 import java.net.URI;
 import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
@@ -16,6 +15,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import tools.jackson.databind.JsonNode;
 
 /** Only the listener {@code STRIMZI} has an allowed origin, {@code https://shop.example}. */
 class CrossSiteTest {
@@ -42,7 +42,7 @@ class CrossSiteTest {
 
   @Test
   void everyDocumentedChangeIsRejectedForAForeignPage() throws Exception {
-    JsonNode paths = new ObjectMapper().readTree(ApiServer.get("/openapi", "*/*").body()).path("paths");
+    JsonNode paths = JsonDefaults.mapper().build().readTree(ApiServer.get("/openapi", "*/*").body()).path("paths");
     List<String> checked = new ArrayList<>();
     for (Map.Entry<String, JsonNode> path : paths.properties()) {
       for (String method : List.of("post", "put", "patch", "delete")) {

@@ -9,7 +9,6 @@ import static io.ottla.broker.records.decode.DecodeFixtures.orderJson;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import io.ottla.broker.records.decode.DecodeFixtures;
 import io.ottla.common.metadata.registry.SchemaType;
 import io.ottla.common.record.Record;
@@ -25,6 +24,7 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
+import tools.jackson.databind.JsonNode;
 
 /** Every kind of reader decodes the records of a typed topic. */
 @Timeout(value = 120, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
@@ -99,8 +99,8 @@ class DecodingApiTest extends ConsumerCalls {
     makeTyped();
     append(order(7));
     JsonNode record = json(ApiServer.get(PARTITION + "/0?format=binary&decode=true"));
-    assertThat(record.get("value").asText()).isEqualTo(base64(order(7)));
-    assertThat(record.get("value_decoded").asText()).isEqualTo(base64(orderJson(7).getBytes(UTF_8)));
+    assertThat(record.get("value").asString()).isEqualTo(base64(order(7)));
+    assertThat(record.get("value_decoded").asString()).isEqualTo(base64(orderJson(7).getBytes(UTF_8)));
     assertThat(ApiServer.get(PARTITION + "/0").body()).isEqualTo(new String(order(7), UTF_8));
   }
 
@@ -145,8 +145,8 @@ class DecodingApiTest extends ConsumerCalls {
     assertThat(response.headers().firstValue("Content-Type")).hasValue(EmbeddedFormat.AVRO.mediaType());
     JsonNode records = json(response);
     assertThat(values(records)).hasSize(4).startsWith("{\"id\":7,\"note\":{\"string\":\"x\"}}").contains("\"plain\"");
-    assertThat(records.findValuesAsText("key")).containsOnly("k");
-    assertThat(records.findValuesAsText("value_decode_error")).satisfiesExactly(
+    assertThat(records.findValuesAsString("key")).containsOnly("k");
+    assertThat(records.findValuesAsString("value_decode_error")).satisfiesExactly(
         one -> assertThat(one).contains("not AVRO"), one -> assertThat(one).contains("no schema id"));
     assertThat(offsets(poll(""))).isEmpty();
   }
@@ -158,7 +158,7 @@ class DecodingApiTest extends ConsumerCalls {
     append(framed(2, 0, 8, 1), framed(2, 2, 2, 8, 1), order(7));
     consumer("auto");
     assertThat(json(ApiServer.get(CONSUMER + "/records?timeout=0&decode=true", EmbeddedFormat.AUTO.mediaType()))
-        .findValuesAsText("value_message")).containsExactly("shop.Created", "shop.Deleted");
+        .findValuesAsString("value_message")).containsExactly("shop.Created", "shop.Deleted");
   }
 
   @Test

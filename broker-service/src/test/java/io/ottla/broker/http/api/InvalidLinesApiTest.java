@@ -7,8 +7,6 @@ import static org.mockito.ArgumentMatchers.any;
 import static org.mockito.Mockito.mock;
 import static org.mockito.Mockito.when;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.ObjectMapper;
 import io.ottla.broker.partition.OffsetSpec;
 import io.ottla.broker.records.RecordGateway;
 import io.ottla.broker.records.fetch.ReadCommand;
@@ -23,6 +21,7 @@ import io.ottla.common.metadata.MetadataRecord.ConfigRecord;
 import io.ottla.common.metadata.MetadataRecord.SchemaRecord;
 import io.ottla.common.metadata.PartitionState;
 import io.ottla.common.record.Record;
+import io.ottla.formats.json.JsonDefaults;
 import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
 import java.nio.file.Path;
@@ -34,6 +33,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import tools.jackson.databind.JsonNode;
 
 /** Requests that skip invalid lines, against a real leader. Each character of a body is one byte. */
 @Tag("always")
@@ -87,7 +87,7 @@ class InvalidLinesApiTest {
 
   private static String counts(HttpResponse<String> response) throws Exception {
     assertThat(response.statusCode()).as(response.body()).isEqualTo(200);
-    JsonNode body = new ObjectMapper().readTree(response.body());
+    JsonNode body = JsonDefaults.mapper().build().readTree(response.body());
     return body.path("written") + " written, " + body.path("invalid") + " invalid";
   }
 
@@ -147,7 +147,7 @@ class InvalidLinesApiTest {
     HttpResponse<String> response = post("?skip_invalid=true", NDJSON, GOOD + "\n" + "x\n".repeat(11) + VIOLATION);
 
     assertThat(counts(response)).isEqualTo("1 written, 12 invalid");
-    assertThat(new ObjectMapper().readTree(response.body()).path("errors")).hasSize(10);
+    assertThat(JsonDefaults.mapper().build().readTree(response.body()).path("errors")).hasSize(10);
     assertThat(response.headers().allValues("Warning")).singleElement().asString().contains("dropped: 12", "line 2");
     assertThat(counts(post("?skip_invalid=true", NDJSON, "x", "Idempotency-Key", "k")))
         .isEqualTo("0 written, 1 invalid");

@@ -2,8 +2,6 @@ package io.ottla.broker.http.api;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.ObjectMapper;
 import io.ottla.common.error.ErrorCode;
 import io.ottla.common.error.OttlaException;
 import io.ottla.common.metadata.ConfigResource;
@@ -22,6 +20,7 @@ import io.ottla.common.wire.admin.UnregisterBrokerRequest;
 import io.ottla.common.wire.replica.UsageMessages.CopyUsage;
 import io.ottla.common.wire.replica.UsageMessages.MoveUsage;
 import io.ottla.common.wire.replica.UsageMessages.UsageResponse;
+import io.ottla.formats.json.JsonDefaults;
 import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
 import java.util.ArrayList;
@@ -35,6 +34,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.Arguments;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.MethodSource;
+import tools.jackson.databind.JsonNode;
 
 /**
  * Changes of topics, partitions and brokers through the API: what is asked of the controllers, what is answered, and
@@ -63,13 +63,13 @@ class MaintenanceApiTest {
 
   private static JsonNode json(HttpResponse<String> response, int status) throws Exception {
     assertThat(response.statusCode()).as(response.body()).isEqualTo(status);
-    return new ObjectMapper().readTree(response.body());
+    return JsonDefaults.mapper().build().readTree(response.body());
   }
 
   @Test
   void aTopicGrows() throws Exception {
     JsonNode topic = json(ApiServer.send("PATCH", ORDERS, J, "{\"partitions_count\":10}"), 200);
-    assertThat(topic.path("kind").asText()).isEqualTo("KafkaTopic");
+    assertThat(topic.path("kind").asString()).isEqualTo("KafkaTopic");
     assertThat(topic.path("partitions_count").asInt()).isEqualTo(10);
     assertThat(topic.path("replication_factor").asInt()).isEqualTo(3);
     assertThat(cluster.changes).containsExactly(new CreatePartitionsRequest("orders", 10, false));
@@ -130,7 +130,7 @@ class MaintenanceApiTest {
         .contains("\"bytes_total\":null");
 
     reportCopy(20_000);
-    assertThat(json(ApiServer.get(path), 200).path("stalled_reason").asText())
+    assertThat(json(ApiServer.get(path), 200).path("stalled_reason").asString())
         .startsWith("Broker 1 has copied no records for 20 s");
     cluster.nodes.usage.put(1,
         CompletableFuture.completedFuture(new UsageResponse(0, 0, 0, 0, 0, List.of(), List.of(),
@@ -143,15 +143,15 @@ class MaintenanceApiTest {
   @Test
   void movesAreListedWithWhatTheyWaitFor() throws Exception {
     JsonNode one = json(ApiServer.get(CLUSTER + "/topics/__internal/partitions/0/reassignment"), 200);
-    assertThat(one.path("kind").asText()).isEqualTo("KafkaReassignment");
+    assertThat(one.path("kind").asString()).isEqualTo("KafkaReassignment");
     assertThat(one.path("adding_replicas").toString()).isEqualTo("[1]");
     assertThat(one.path("removing_replicas").toString()).isEqualTo("[3]");
     assertThat(one.path("target_replicas").toString()).isEqualTo("[1]");
-    assertThat(one.path("status").asText()).isEqualTo("Brokers [1] are catching up.");
-    assertThat(one.path("metadata").path("self").asText())
+    assertThat(one.path("status").asString()).isEqualTo("Brokers [1] are catching up.");
+    assertThat(one.path("metadata").path("self").asString())
         .endsWith("/v3/clusters/c1/topics/__internal/partitions/0/reassignment");
     JsonNode all = json(ApiServer.get(CLUSTER + "/topics/-/partitions/-/reassignment"), 200);
-    assertThat(all.path("kind").asText()).isEqualTo("KafkaReassignmentList");
+    assertThat(all.path("kind").asString()).isEqualTo("KafkaReassignmentList");
     assertThat(all.path("data")).containsExactly(one);
     assertThat(json(ApiServer.get(CLUSTER + "/topics/__internal/partitions/-/reassignment"), 200).path("data"))
         .containsExactly(one);
@@ -164,7 +164,7 @@ class MaintenanceApiTest {
         "{\"replicas\":[1]}"), 202);
     assertThat(moving.path("target_replicas").toString()).isEqualTo("[1]");
     JsonNode done = json(ApiServer.post(ORDERS + "/partitions/0/reassignment", J, "{\"replicas\":[1,2,3]}"), 200);
-    assertThat(done.path("status").asText()).isEqualTo("Complete.");
+    assertThat(done.path("status").asString()).isEqualTo("Complete.");
     assertThat(delete(ORDERS + "/partitions/0/reassignment").statusCode()).isEqualTo(204);
     assertThat(cluster.changes).containsExactly(
         new ReassignPartitionsRequest(List.of(new Target("__internal", 0, List.of(1)))),
@@ -212,7 +212,7 @@ class MaintenanceApiTest {
     assertThat(all.path("failures").path(0).path("error_code").asInt()).isEqualTo(40901);
     JsonNode one = json(post(ORDERS + "/partitions/0/leader:elect"), 409);
     assertThat(one.path("error_code").asInt()).isEqualTo(40901);
-    assertThat(one.path("message").asText()).isEqualTo("Not now.");
+    assertThat(one.path("message").asString()).isEqualTo("Not now.");
   }
 
   @Test
@@ -220,14 +220,14 @@ class MaintenanceApiTest {
     JsonNode all = json(ApiServer.get(CLUSTER + "/brokers/-/status"), 200);
     assertThat(all.path("data")).hasSize(4);
     JsonNode first = all.path("data").path(0);
-    assertThat(first.path("state").asText()).isEqualTo("ACTIVE");
+    assertThat(first.path("state").asString()).isEqualTo("ACTIVE");
     assertThat(first.path("decommission").isNull()).isTrue();
     assertThat(first.path("replicas").asInt()).isEqualTo(3);
     assertThat(first.path("leaders").asInt()).isEqualTo(1);
     JsonNode fourth = json(ApiServer.get(CLUSTER + "/brokers/4/status"), 200);
     assertThat(fourth).isEqualTo(all.path("data").path(3));
-    assertThat(fourth.path("state").asText()).isEqualTo("FENCED");
-    assertThat(fourth.path("decommission").asText()).isEqualTo("DRAINED");
+    assertThat(fourth.path("state").asString()).isEqualTo("FENCED");
+    assertThat(fourth.path("decommission").asString()).isEqualTo("DRAINED");
   }
 
   @ParameterizedTest
@@ -243,8 +243,8 @@ class MaintenanceApiTest {
     assertThat(check.path("avoidable_count").asInt()).isEqualTo(avoidable);
     assertThat(check.path("unavoidable_count").asInt()).isEqualTo(unavoidable);
     List<String> found = new ArrayList<>();
-    check.path("partitions").forEach(cost -> found.add(cost.path("topic_name").asText() + ":"
-        + cost.path("partition_id").asInt() + " " + cost.path("loss").asText()
+    check.path("partitions").forEach(cost -> found.add(cost.path("topic_name").asString() + ":"
+        + cost.path("partition_id").asInt() + " " + cost.path("loss").asString()
         + (cost.path("is_avoidable").asBoolean() ? " avoidable" : "") + ", " + cost.path("replicas_in_sync").asInt()
         + " of " + cost.path("min_isr").asInt()));
     assertThat(String.join("; ", found)).isEqualTo(costs);
@@ -253,9 +253,9 @@ class MaintenanceApiTest {
   @Test
   void aBrokerIsDecommissionedKeptAndForgotten() throws Exception {
     JsonNode begun = json(post(CLUSTER + "/brokers/1/decommission"), 202);
-    assertThat(begun.path("kind").asText()).isEqualTo("KafkaBrokerDecommission");
+    assertThat(begun.path("kind").asString()).isEqualTo("KafkaBrokerDecommission");
     assertThat(begun.path("replicas_left").asInt()).isEqualTo(3);
-    assertThat(json(ApiServer.get(CLUSTER + "/brokers/4/decommission"), 200).path("message").asText())
+    assertThat(json(ApiServer.get(CLUSTER + "/brokers/4/decommission"), 200).path("message").asString())
         .isEqualTo("Broker 4 has no replicas and is about to be unregistered.");
     assertThat(delete(CLUSTER + "/brokers/4/decommission").statusCode()).isEqualTo(204);
     assertThat(delete(CLUSTER + "/brokers/4").statusCode()).isEqualTo(204);
@@ -369,7 +369,7 @@ class MaintenanceApiTest {
   private static void assertRefused(HttpResponse<String> response, int status, int code) throws Exception {
     JsonNode error = json(response, status);
     assertThat(error.path("error_code").asInt()).as(response.body()).isEqualTo(code);
-    assertThat(error.path("message").asText()).isNotBlank();
+    assertThat(error.path("message").asString()).isNotBlank();
     assertThat(response.headers().firstValue("Content-Type")).hasValue(J);
   }
 

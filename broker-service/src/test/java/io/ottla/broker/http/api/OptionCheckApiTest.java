@@ -3,7 +3,6 @@ package io.ottla.broker.http.api;
 import static io.ottla.broker.http.api.QueueFixtures.JSON;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import io.ottla.broker.http.api.ApiDocument.Operation;
 import io.ottla.broker.http.api.options.OptionCheck;
 import java.net.http.HttpRequest;
@@ -22,6 +21,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 import org.springframework.mock.web.MockHttpServletRequest;
 import org.springframework.mock.web.MockHttpServletResponse;
+import tools.jackson.databind.JsonNode;
 
 /** Every route names the options that it ignores, and only those. */
 @Tag("always")
@@ -57,8 +57,8 @@ class OptionCheckApiTest {
       StringBuilder query = new StringBuilder(strict ? "?" : "?unheard=1");
       StringBuilder headers = new StringBuilder(" Record-Unheard:1");
       for (JsonNode parameter : operation.node().path("parameters")) {
-        String name = parameter.path("name").asText();
-        switch (parameter.path("in").asText()) {
+        String name = parameter.path("name").asString();
+        switch (parameter.path("in").asString()) {
           case "query" -> query.append('&').append(name).append(name.equals("format") ? "=json" : "=1");
           case "header" -> headers.append(' ').append(name).append(":1");
           default -> assertThat(operation.path()).contains("{" + name + "}");

@@ -5,13 +5,10 @@ import static io.ottla.broker.http.api.QueueFixtures.append;
 import static io.ottla.broker.http.api.QueueFixtures.json;
 import static io.ottla.broker.http.api.QueueFixtures.outcome;
 import static io.ottla.broker.http.api.QueueFixtures.prepare;
-
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 import static org.junit.jupiter.params.provider.Arguments.arguments;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.ottla.common.metadata.MetadataRecord;
 import io.ottla.common.metadata.TopicImage;
 import io.ottla.common.metadata.queue.DeadLetterSecret;
@@ -40,6 +37,8 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.Arguments;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.MethodSource;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.node.ObjectNode;
 
 /** The ACLs of queues and subscriptions. */
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
@@ -219,7 +218,7 @@ class QueueAccessApiTest {
     createQueues();
     json(as("admin", "PUT /queues/visible", QUEUE));
     grant(Stream.of("DESCRIBE:GROUP:visible", "DESCRIBE:TOPIC:work"));
-    assertThat(json(server.get("bob", "/queues")).findValuesAsText("name")).containsExactly("visible");
+    assertThat(json(server.get("bob", "/queues")).findValuesAsString("name")).containsExactly("visible");
     assertThat(json(server.get("bob", "/subscriptions")).path("subscriptions")).isEmpty();
     assertThat(server.get("", "/queues").statusCode()).isEqualTo(401);
   }
@@ -235,10 +234,10 @@ class QueueAccessApiTest {
     }
 
     grant(Stream.of("READ:TOPIC:work"));
-    assertThat(json(server.get("bob", "/queues")).findValuesAsText("dead_letter_topic")).containsExactly("(hidden)");
+    assertThat(json(server.get("bob", "/queues")).findValuesAsString("dead_letter_topic")).containsExactly("(hidden)");
     assertThat(outcome(as("bob", "PUT /queues/jobs", QUEUE.replace(":\"dead", ":\"(hidden)")))).isEqualTo("403/40301");
     grant(Stream.of("DESCRIBE:TOPIC:dead"));
-    assertThat(describe("/queues/jobs").path("dead_letter_topic").asText()).isEqualTo("dead");
+    assertThat(describe("/queues/jobs").path("dead_letter_topic").asString()).isEqualTo("dead");
   }
 
   private JsonNode describe(String path) throws Exception {
@@ -267,16 +266,16 @@ class QueueAccessApiTest {
 
     json(as("admin", "PUT /subscriptions/hook", HOOK));
     assertThat(outcome(as("bob", "POST /subscriptions/hook/pause", ""))).isEqualTo("204");
-    assertThat(describe("/subscriptions/hook").path("owner").asText()).isEqualTo("User:admin");
+    assertThat(describe("/subscriptions/hook").path("owner").asString()).isEqualTo("User:admin");
 
     ObjectNode forged = ((ObjectNode) describe("/queues/jobs")).put("owner", "User:admin");
     HttpResponse<String> put = as("bob", "PUT /queues/jobs", forged.remove(List.of("name", "counts")).toString());
-    assertThat(json(put).path("owner").asText()).isEqualTo("User:bob");
+    assertThat(json(put).path("owner").asString()).isEqualTo("User:bob");
     assertThat(json(put).has("needs_owner") || json(put).has("blocked_reason")).isFalse();
     assertThat(put.headers().allValues("Warning")).anyMatch(warning -> warning.contains("'owner' is ignored"));
 
     server.cluster.change(List.of(new MetadataRecord.RemoveAcl(acl("WRITE:TOPIC:dead"))));
-    assertThat(describe("/queues").at("/queues/0/blocked_reason").asText()).contains("User:bob lacks WRITE");
+    assertThat(describe("/queues").at("/queues/0/blocked_reason").asString()).contains("User:bob lacks WRITE");
     assertThat(json(as("admin", "PUT /queues/jobs", QUEUE)).has("blocked_reason")).isFalse();
   }
 
@@ -332,7 +331,7 @@ class QueueAccessApiTest {
 
     TopicImage work = server.cluster.image().topic("work").orElseThrow();
     server.cluster.change(List.of(new MetadataRecord.PartitionRecord(work.id(), 1, work.partitions().getFirst())));
-    assertThat(json(as("admin", "GET /ottla/v1/history", "")).findValuesAsText("ordered_queue")).containsOnly("jobs");
-    assertThat(json(as("bob", "GET /ottla/v1/history", "")).findValuesAsText("ordered_queue")).isEmpty();
+    assertThat(json(as("admin", "GET /ottla/v1/history", "")).findValuesAsString("ordered_queue")).containsOnly("jobs");
+    assertThat(json(as("bob", "GET /ottla/v1/history", "")).findValuesAsString("ordered_queue")).isEmpty();
   }
 }

@@ -9,8 +9,6 @@ import static io.ottla.broker.http.api.QueueFixtures.send;
 import static java.util.Objects.requireNonNull;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.ottla.broker.queue.core.DeliverAt;
 import io.ottla.common.metadata.queue.Webhook;
 import io.ottla.common.record.Record;
@@ -19,6 +17,8 @@ import java.util.List;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.node.ObjectNode;
 
 /** Pausing queues, listing and cancelling their records, and the request settings of subscriptions. */
 @Tag("queues")
@@ -113,7 +113,7 @@ class QueueControlApiTest {
     assertThat(outcome(send("POST", QUEUE + "/seek", "{'positions':[1]}"))).isEqualTo("204");
     assertThat(receive()).isEmpty();
     assertThat(post("/resume")).isEqualTo("204");
-    assertThat(receive().findValuesAsText("offset")).containsExactly("1");
+    assertThat(receive().findValuesAsString("offset")).containsExactly("1");
   }
 
   @Test
@@ -126,12 +126,12 @@ class QueueControlApiTest {
     cluster.log.add(new Record(3, FakeCluster.ARRIVAL, null, new byte[0], List.of(DeliverAt.header(dueMs))));
 
     JsonNode first = json(ApiServer.get(QUEUE + "/records?max_records=2"));
-    assertThat(first.findValuesAsText("state")).containsExactly("retrying", "leased");
+    assertThat(first.findValuesAsString("state")).containsExactly("retrying", "leased");
     assertThat(first.at("/records/1").toString().replace("\"", "")).isEqualTo(
         "{partition:0,offset:2,state:leased,delivery_count:1,lease_expires_at:" + leased.get("lease_expires_at") + "}");
     String rest = "{records:[{partition:0,offset:3,state:delayed,delivery_count:0,due_at:" + dueMs
         + "}],next_cursor:null}";
-    for (String query : List.of("cursor=" + first.path("next_cursor").asText(), "state=delayed&partition=0")) {
+    for (String query : List.of("cursor=" + first.path("next_cursor").asString(), "state=delayed&partition=0")) {
       assertThat(ApiServer.get(QUEUE + "/records?" + query).body().replace("\"", "")).isEqualTo(rest);
     }
     for (String query : List.of("state=dead", "cursor=x", "cursor=9999999999-0", "max_records=0", "max_records=1001")) {
@@ -190,7 +190,7 @@ class QueueControlApiTest {
   void headerValuesAreShownOnceAndNeverFollowANewUrl() throws Exception {
     String path = "/subscriptions/hook";
     assertThat(json(send("PUT", path, HOOK + ",'rate_limit_per_second':5" + HEADERS)).at("/headers/Authorization")
-        .asText()).isEqualTo("Bearer t0ken");
+        .asString()).isEqualTo("Bearer t0ken");
     json(send("POST", path + "/rotate-secret", "{}"));
     send("POST", path + "/pause", "");
     HttpResponse<String> sentBack = send("PUT", path,

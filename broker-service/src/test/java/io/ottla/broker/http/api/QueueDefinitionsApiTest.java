@@ -8,7 +8,6 @@ import static io.ottla.broker.http.api.QueueFixtures.receipts;
 import static io.ottla.broker.http.api.QueueFixtures.send;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import io.ottla.common.metadata.queue.Webhook;
 import io.ottla.common.record.Header;
 import io.ottla.common.record.Record;
@@ -20,6 +19,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import tools.jackson.databind.JsonNode;
 
 /** Creating, changing and deleting queues and subscriptions. No test connects to a webhook's URL. */
 class QueueDefinitionsApiTest {
@@ -89,7 +89,7 @@ class QueueDefinitionsApiTest {
           List.of(new Header(name, new byte[] {'1'}))));
     }
     json(send("PUT", "/queues/jobs", "{'topic':'work','filter':'header.X-GitHub-Event = 1'}"));
-    assertThat(json(send("POST", "/queues/jobs/receive?max_records=3", "")).findValuesAsText("offset"))
+    assertThat(json(send("POST", "/queues/jobs/receive?max_records=3", "")).findValuesAsString("offset"))
         .containsExactly("0", "1");
   }
 
@@ -125,14 +125,14 @@ class QueueDefinitionsApiTest {
 
   @Test
   void aSecretAppearsOnlyInTheResponseThatCreatesIt() throws Exception {
-    String secret = json(send("PUT", "/subscriptions/hook", HOOK + "}")).path("secret").asText();
+    String secret = json(send("PUT", "/subscriptions/hook", HOOK + "}")).path("secret").asString();
     assertThat(secret).matches("whsec_[A-Za-z0-9+/]{43}=");
     assertThat(List.of(send("PUT", "/subscriptions/hook", HOOK + ",'timeout_ms':2000}"),
         ApiServer.get("/subscriptions/hook"), ApiServer.get("/subscriptions")))
         .allSatisfy(response -> assertThat(response.body()).contains("\"timeout_ms\":2000").doesNotContain("secret"));
     assertThat(webhook().secret()).isEqualTo(secret);
 
-    String next = json(send("POST", "/subscriptions/hook/rotate-secret", "")).path("secret").asText();
+    String next = json(send("POST", "/subscriptions/hook/rotate-secret", "")).path("secret").asString();
     assertThat(List.of(webhook().secret(), webhook().oldSecret())).containsExactly(next, secret)
         .doesNotHaveDuplicates();
     assertThat(cluster.changes.toString()).doesNotContain(secret).doesNotContain(next);
@@ -146,10 +146,10 @@ class QueueDefinitionsApiTest {
   void aPausedSubscriptionStaysPausedWhenItsSettingsChange() throws Exception {
     send("PUT", "/subscriptions/hook", HOOK + "}");
     assertThat(outcome(send("POST", "/subscriptions/hook/pause", ""))).isEqualTo("204");
-    assertThat(json(send("PUT", "/subscriptions/hook", HOOK + ",'retry_ms':[]}")).path("state").asText())
+    assertThat(json(send("PUT", "/subscriptions/hook", HOOK + ",'retry_ms':[]}")).path("state").asString())
         .isEqualTo("paused");
     send("POST", "/subscriptions/hook/resume", "");
-    assertThat(json(ApiServer.get("/subscriptions/hook")).path("state").asText()).isEqualTo("active");
+    assertThat(json(ApiServer.get("/subscriptions/hook")).path("state").asString()).isEqualTo("active");
   }
 
   @ParameterizedTest
@@ -201,8 +201,8 @@ class QueueDefinitionsApiTest {
       send("PUT", "/queues/jobs", "{'topic':'" + topic + "','dead_letter_topic':'dead'}");
       send("PUT", "/subscriptions/billing-hook", HOOK.replace("work", topic) + ",'dead_letter_topic':'dead'}");
       append(cluster, 2);
-      String receipt = json(send("POST", "/queues/jobs/receive", "")).at("/0/receipt").asText();
-      if (operation.node().path("operationId").asText().startsWith("restore")) {
+      String receipt = json(send("POST", "/queues/jobs/receive", "")).at("/0/receipt").asString();
+      if (operation.node().path("operationId").asString().startsWith("restore")) {
         String queue = operation.example().replace("/checkpoint", "");
         send("DELETE", queue, "");
         send("PUT", queue, (queue.startsWith("/queues") ? "{'topic':'orders'" : HOOK.replace("work", "orders"))

@@ -3,21 +3,22 @@ package io.ottla.broker.http.api;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.ObjectMapper;
 import io.ottla.common.metadata.MetadataRecord;
 import io.ottla.common.metadata.PartitionState;
 import io.ottla.common.record.Record;
+import io.ottla.formats.json.JsonDefaults;
 import java.io.IOException;
 import java.net.http.HttpResponse;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.UUID;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.ObjectMapper;
 
 /** Topics, records and requests for the tests of queues. */
 final class QueueFixtures {
   static final String JSON = "application/json";
-  private static final ObjectMapper MAPPER = new ObjectMapper();
+  private static final ObjectMapper MAPPER = JsonDefaults.mapper().build();
 
   private QueueFixtures() {
   }
@@ -60,6 +61,6 @@ final class QueueFixtures {
   }
 
   static String receipts(JsonNode records) throws IOException {
-    return "'receipts':" + MAPPER.writeValueAsString(records.findValuesAsText("receipt"));
+    return "'receipts':" + MAPPER.writeValueAsString(records.findValuesAsString("receipt"));
   }
 }

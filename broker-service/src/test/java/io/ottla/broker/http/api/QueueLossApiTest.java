@@ -8,7 +8,6 @@ import static io.ottla.broker.http.api.QueueFixtures.send;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import io.ottla.common.metadata.ConfigResource;
 import io.ottla.common.metadata.MetadataRecord;
 import java.net.http.HttpRequest;
@@ -17,6 +16,7 @@ import java.time.Duration;
 import java.util.List;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
+import tools.jackson.databind.JsonNode;
 
 /** Tests that a likely loss of a queue's records is reported, and that an actual loss is counted. */
 class QueueLossApiTest {
@@ -197,6 +197,6 @@ class QueueLossApiTest {
     await().until(() -> json(ApiServer.get(QUEUE)).has("dead_letter_error"));
     JsonNode description = json(ApiServer.get(QUEUE));
     assertThat(description.at("/counts/pending_dead_letters").asLong()).isEqualTo(1);
-    assertThat(description.path("dead_letter_error").asText()).contains("does not exist");
+    assertThat(description.path("dead_letter_error").asString()).contains("does not exist");
   }
 }

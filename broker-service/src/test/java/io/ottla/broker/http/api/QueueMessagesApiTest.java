@@ -10,7 +10,6 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import io.ottla.common.memory.HeldMemory;
 import io.ottla.common.record.Header;
 import io.ottla.common.record.Record;
@@ -28,6 +27,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import tools.jackson.databind.JsonNode;
 
 /** The requests of workers, on the real coordinator. */
 class QueueMessagesApiTest {
@@ -80,7 +80,7 @@ class QueueMessagesApiTest {
     JsonNode first = receive("");
     assertThat(deliveries(first)).containsExactly("0#1");
     assertThat(first.get(0).path("value").toString()).isEqualTo("0");
-    assertThat(first.get(0).path("receipt").asText()).matches("[\\w-]{1,200}");
+    assertThat(first.get(0).path("receipt").asString()).matches("[\\w-]{1,200}");
     assertThat(deliveries(receive("max_records=2"))).containsExactly("1#1", "2#1");
     assertThat(counts()).isEqualTo("{available:1,leased:3,delayed:0,dead:0,lost:0,pending_dead_letters:0" + NONE);
 
@@ -198,12 +198,12 @@ class QueueMessagesApiTest {
   void eachReceiptHasItsOwnResult() throws Exception {
     append(cluster, 1);
     json(send("PUT", "/queues/other", "{'topic':'work'}"));
-    String foreign = json(send("POST", "/queues/other/receive", "")).get(0).path("receipt").asText();
-    String own = receive("").get(0).path("receipt").asText();
+    String foreign = json(send("POST", "/queues/other/receive", "")).get(0).path("receipt").asString();
+    String own = receive("").get(0).path("receipt").asString();
 
     JsonNode mixed = json(send("POST", QUEUE + "/ack", "{'receipts':['" + foreign + "','" + own + "','','%']}"));
-    assertThat(mixed.findValuesAsText("error_code")).containsExactly("400", "null", "400", "400");
-    assertThat(mixed.findValuesAsText("receipt")).containsExactly(foreign, own, "", "%");
+    assertThat(mixed.findValuesAsString("error_code")).containsExactly("400", "null", "400", "400");
+    assertThat(mixed.findValuesAsString("receipt")).containsExactly(foreign, own, "", "%");
     HttpResponse<String> none = send("POST", QUEUE + "/ack", "{'receipts':['" + foreign + "']}");
     assertThat(outcome(none)).isEqualTo("400/400");
     assertThat(none.body()).contains("\"results\":[{");
@@ -212,7 +212,7 @@ class QueueMessagesApiTest {
   @Test
   void aReceiptWithAChangedByteSettlesNoOtherRecord() throws Exception {
     append(cluster, 3);
-    byte[] receipt = Base64.getUrlDecoder().decode(receive("").get(0).path("receipt").asText());
+    byte[] receipt = Base64.getUrlDecoder().decode(receive("").get(0).path("receipt").asString());
     receive("");
     for (int i = 0; i < receipt.length; i++) {
       for (int bit : new int[] {1, 2, 128}) {
@@ -263,7 +263,7 @@ class QueueMessagesApiTest {
 
     assertThat(record.path("value").path("amount").asInt()).isEqualTo(5);
     assertThat(record.has("value_encoding")).isFalse();
-    assertThat(record.path("key").asText()).isEqualTo("1\n");
+    assertThat(record.path("key").asString()).isEqualTo("1\n");
     assertThat(ApiServer.get("/topics/orders/partitions/0/records/0?format=auto").body())
         .contains("\"value\":\" {\\n  \\\"amount\\\": 5\\n}\\n\",\"value_encoding\":\"text\"");
   }
@@ -272,7 +272,7 @@ class QueueMessagesApiTest {
   void aRecordThatTheFormatCannotRepresentDoesNotBlockTheQueue() throws Exception {
     cluster.log.add(new Record(0, FakeCluster.ARRIVAL, null, new byte[] {-1}, List.of()));
     JsonNode record = receive("format=json").get(0);
-    assertThat(record.path("value").asText() + " " + record.path("value_encoding").asText()).isEqualTo("/w== base64");
+    assertThat(record.path("value").asString() + " " + record.path("value_encoding").asString()).isEqualTo("/w== base64");
   }
 
   @ParameterizedTest

@@ -7,8 +7,6 @@ import static io.ottla.broker.http.api.QueueFixtures.receipts;
 import static io.ottla.broker.http.api.QueueFixtures.send;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.ottla.broker.queue.core.Checkpoint;
 import io.ottla.broker.queue.core.QueuePartition;
 import io.ottla.common.record.Record;
@@ -16,6 +14,8 @@ import java.util.List;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.node.ObjectNode;
 
 @Tag("queues")
 class QueueOrderApiTest {
@@ -32,7 +32,7 @@ class QueueOrderApiTest {
     JsonNode created = json(send("PUT", QUEUE, "{'topic':'work','ordering':'key','lease_ms':600000}"));
     assertThat(created.has("key_backlogs")).isFalse();
     JsonNode first = json(send("POST", QUEUE + "/receive?max_records=10", ""));
-    assertThat(first.findValuesAsText("offset")).containsExactly("0");
+    assertThat(first.findValuesAsString("offset")).containsExactly("0");
     for (int i = 0; i < 100 && !json(ApiServer.get(QUEUE)).has("key_backlogs"); i++) {
       assertThat(json(send("POST", QUEUE + "/receive", ""))).isEmpty();
     }
@@ -44,12 +44,12 @@ class QueueOrderApiTest {
     ObjectNode settings = ((ObjectNode) description).remove(List.of("name", "counts"));
     assertThat(outcome(send("PUT", QUEUE, settings.toString()))).isEqualTo("200");
 
-    String page = json(ApiServer.get(QUEUE + "/checkpoint")).path("next_page").asText();
+    String page = json(ApiServer.get(QUEUE + "/checkpoint")).path("next_page").asString();
     assertThat(json(ApiServer.get(QUEUE + "/checkpoint?page=" + page)).path("unsettled").path(0).path("offset").asInt())
         .isEqualTo(LIMIT + 1 - 2 * Checkpoint.MAX_UNSETTLED);
 
     json(send("POST", QUEUE + "/ack", "{" + receipts(first) + "}"));
-    assertThat(json(send("POST", QUEUE + "/receive?max_records=10", "")).findValuesAsText("offset"))
+    assertThat(json(send("POST", QUEUE + "/receive?max_records=10", "")).findValuesAsString("offset"))
         .containsExactly("1");
   }
 }

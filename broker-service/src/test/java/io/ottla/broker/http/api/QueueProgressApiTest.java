@@ -9,12 +9,12 @@ import static io.ottla.broker.http.api.QueueFixtures.send;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.node.ObjectNode;
 import java.net.http.HttpResponse;
 import java.util.List;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.node.ObjectNode;
 
 /** The requests that read or set a queue's progress: seeks and checkpoints. */
 class QueueProgressApiTest {
@@ -176,7 +176,7 @@ class QueueProgressApiTest {
     assertThat(json(ApiServer.get(QUEUE)).has("restoring")).isFalse();
     assertThat(json(ApiServer.get(QUEUE + "/checkpoint")).at("/dead_letters/late"))
         .isEqualTo(checkpoint.at("/dead_letters/late"));
-    assertThat(receive(9).findValuesAsText("offset")).containsExactly("1");
+    assertThat(receive(9).findValuesAsString("offset")).containsExactly("1");
     assertThat(send("POST", QUEUE + "/redrive", "").body()).isEqualTo("{\"redriven\":1,\"missing\":0}");
     assertThat(receive(9).toString()).startsWith("[{\"topic\":\"work\",\"key\":null,\"value\":0,\"partition\":0,"
         + "\"offset\":-1,\"timestamp\":" + FakeCluster.ARRIVAL + ",\"receipt\"");

@@ -3,12 +3,12 @@ package io.ottla.broker.http.api;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import com.fasterxml.jackson.databind.ObjectMapper;
 import io.ottla.broker.partition.OffsetSpec;
 import io.ottla.broker.records.fetch.ReadCommand;
 import io.ottla.common.record.Header;
 import io.ottla.common.record.Record;
 import io.ottla.common.record.RecordBatches;
+import io.ottla.formats.json.JsonDefaults;
 import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
@@ -129,7 +129,7 @@ class RecordsApiTest {
       store(null, "\"" + i + "x".repeat(3_000) + "\"");
     }
 
-    assertThat(new ObjectMapper().readTree(ApiServer.get(PATH + "?offset=0", JSON).body()).findValuesAsText("value"))
+    assertThat(JsonDefaults.mapper().build().readTree(ApiServer.get(PATH + "?offset=0", JSON).body()).findValuesAsString("value"))
         .isEqualTo(IntStream.range(0, 300).mapToObj(i -> i + "x".repeat(3_000)).toList());
   }
 

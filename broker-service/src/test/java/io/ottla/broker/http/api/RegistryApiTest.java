@@ -2,8 +2,8 @@ package io.ottla.broker.http.api;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import com.fasterxml.jackson.databind.ObjectMapper;
 import io.ottla.common.config.Dialect;
+import io.ottla.formats.json.JsonDefaults;
 import java.net.URI;
 import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
@@ -11,9 +11,10 @@ import java.util.List;
 import java.util.Map;
 import java.util.UUID;
 import org.junit.jupiter.api.Test;
+import tools.jackson.databind.ObjectMapper;
 
 class RegistryApiTest {
-  private static final ObjectMapper JSON = new ObjectMapper();
+  private static final ObjectMapper JSON = JsonDefaults.mapper().build();
   private static final String VERSIONS = "/subjects/s/versions";
   private static final String FIRST = order("");
   private static final String SECOND = order(",{'name':'note','type':'string','default':''}");
@@ -25,7 +26,7 @@ class RegistryApiTest {
   private final FakeCluster cluster = ApiServer.freshCluster();
 
   static boolean isAboutRegistry(ApiDocument.Operation operation) {
-    return operation.node().at("/tags/0").asText().equals("Schema registry");
+    return operation.node().at("/tags/0").asString().equals("Schema registry");
   }
 
   private static String order(String moreFields) {
@@ -44,7 +45,7 @@ class RegistryApiTest {
   /** Returns the body of a success in single quotes, or the error code. */
   static String outcome(HttpResponse<String> response) throws Exception {
     return response.statusCode() == 200 ? response.body().replace('"', '\'')
-        : JSON.readTree(response.body()).path("error_code").asText();
+        : JSON.readTree(response.body()).path("error_code").asString();
   }
 
   private static HttpResponse<String> send(String method, String path, String body) throws Exception {

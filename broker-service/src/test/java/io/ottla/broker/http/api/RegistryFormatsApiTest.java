@@ -4,17 +4,18 @@ import static io.ottla.broker.http.api.RegistryApiTest.body;
 import static io.ottla.broker.http.api.RegistryApiTest.outcome;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import com.fasterxml.jackson.databind.ObjectMapper;
+import io.ottla.formats.json.JsonDefaults;
 import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
 import java.util.List;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
+import tools.jackson.databind.ObjectMapper;
 
 /** The registry's routes with Protobuf and JSON Schema. */
 class RegistryFormatsApiTest {
-  private static final ObjectMapper JSON = new ObjectMapper();
+  private static final ObjectMapper JSON = JsonDefaults.mapper().build();
   private static final String PROTOBUF = ",'schemaType':'PROTOBUF'";
   private static final String WITH_IMPORT =
       PROTOBUF + ",'references':[{'name':'shop/money.proto','subject':'shop/money.proto','version':1}]";
@@ -42,7 +43,7 @@ class RegistryFormatsApiTest {
   }
 
   private static String schemaAt(String path) throws Exception {
-    return JSON.readTree(ApiServer.get(path).body()).findPath("schema").asText();
+    return JSON.readTree(ApiServer.get(path).body()).findPath("schema").asString();
   }
 
   /** Bypasses the comparison with the OpenAPI document, which expects JSON. */

@@ -2,10 +2,8 @@ package io.ottla.broker.http.api;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.ObjectMapper;
-import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.ottla.broker.http.api.ApiDocument.Operation;
+import io.ottla.formats.json.JsonDefaults;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
@@ -15,10 +13,13 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.ObjectMapper;
+import tools.jackson.databind.node.ObjectNode;
 
 /** The manual's routes.md and openapi.json match the served document; -Dottla.golden=update rewrites them. */
 class RoutesPageTest {
-  private static final ObjectMapper JSON = new ObjectMapper();
+  private static final ObjectMapper JSON = JsonDefaults.mapper().build();
   private static final Path REFERENCE = Path.of(System.getProperty("ottla.root"), "docs/reference");
   private static final String START = "<!-- routes: written by mvn test -Dottla.golden=update -->\n";
 
@@ -44,7 +45,7 @@ class RoutesPageTest {
     Path page = REFERENCE.resolve("routes.md");
     String text = Files.readString(page);
     StringBuilder expected = new StringBuilder(text.substring(0, text.indexOf(START))).append(START);
-    List<String> groups = JSON.readTree(ApiServer.get("/openapi/groups").body()).findValuesAsText("url");
+    List<String> groups = JSON.readTree(ApiServer.get("/openapi/groups").body()).findValuesAsString("url");
     for (String url : groups.subList(1, groups.size())) { // the everyday operations are also in the other groups
       ApiDocument group = new ApiDocument(ApiServer.get(url.substring("..".length())).body());
       group.json().path("tags").forEach(tag -> expected.append(section(group, tag)));
@@ -53,8 +54,8 @@ class RoutesPageTest {
   }
 
   private static String section(ApiDocument group, JsonNode tag) {
-    return "\n## " + tag.path("name").asText() + "\n\n"
-        + (tag.has("description") ? tag.path("description").asText() + "\n\n" : "")
+    return "\n## " + tag.path("name").asString() + "\n\n"
+        + (tag.has("description") ? tag.path("description").asString() + "\n\n" : "")
         + "| Route | Purpose | Input |\n|---|---|---|\n"
         + group.operations().stream().filter(operation -> operation.node().at("/tags/0").equals(tag.path("name")))
             .map(operation -> row(group, operation)).collect(Collectors.joining());
@@ -65,13 +66,13 @@ class RoutesPageTest {
         .flatMap(body -> group.resolve(body.path("schema")).path("properties").propertyStream()).map(Map.Entry::getKey);
     String input = list("Body", fields) + list("Query", parameters(operation, "query"))
         + list("Headers", parameters(operation, "header").filter(name -> !name.equals("Confirm")));
-    return "| `" + operation + "` | " + operation.node().path("summary").asText() + " | " + input + "|\n";
+    return "| `" + operation + "` | " + operation.node().path("summary").asString() + " | " + input + "|\n";
   }
 
   private static Stream<String> parameters(Operation operation, String location) {
     return operation.node().path("parameters").valueStream()
-        .filter(parameter -> parameter.path("in").asText().equals(location))
-        .map(parameter -> parameter.path("name").asText());
+        .filter(parameter -> parameter.path("in").asString().equals(location))
+        .map(parameter -> parameter.path("name").asString());
   }
 
   private static String list(String label, Stream<String> names) {

@@ -3,7 +3,6 @@ package io.ottla.broker.http.api;
 import static io.ottla.broker.schema.TestSchemas.json;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import com.fasterxml.jackson.databind.node.TextNode;
 import io.ottla.broker.records.typed.TestSubjects;
 import io.ottla.broker.runtime.SingleBroker;
 import io.ottla.common.metadata.ConfigResource;
@@ -27,6 +26,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
+import tools.jackson.databind.node.StringNode;
 
 /** The effects of a subject's new versions on unchanged JSON producers, against a real leader. */
 @Tag("schemas") // starts a broker for each case
@@ -100,7 +100,7 @@ class SchemaEvolutionApiTest {
   }
 
   private static String quoted(String schema) {
-    return TextNode.valueOf(json(schema)).toString();
+    return StringNode.valueOf(json(schema)).toString();
   }
 
   private static String envelope(String keyType, String valueType, String records) {

@@ -4,8 +4,6 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.ObjectMapper;
 import io.ottla.common.metadata.MetadataRecord;
 import io.ottla.common.record.Header;
 import io.ottla.common.record.Record;
@@ -13,6 +11,7 @@ import io.ottla.common.security.AclOperation;
 import io.ottla.common.security.QuotaEntity;
 import io.ottla.common.security.ResourceType;
 import io.ottla.common.security.User;
+import io.ottla.formats.json.JsonDefaults;
 import java.net.InetAddress;
 import java.net.URLEncoder;
 import java.net.http.HttpClient;
@@ -32,12 +31,14 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.ObjectMapper;
 
 /** Searches with authentication and ACLs. In the topic {@code orders}, partition 1 has no leader. */
 @Tag("console")
 @Timeout(value = 120, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
 class SearchApiTest {
-  private static final ObjectMapper JSON = new ObjectMapper();
+  private static final ObjectMapper JSON = JsonDefaults.mapper().build();
   private static final String SEARCH = "/ottla/v1/topics/a-1/search?";
   private static final String LEADERLESS = "/ottla/v1/topics/orders/search?";
 
@@ -87,16 +88,16 @@ class SearchApiTest {
     HttpResponse<String> response = server.get(user, path);
     assertThat(response.statusCode()).as(response.body()).isEqualTo(200);
     return JSON.readerFor(JsonNode.class).<JsonNode>readValues(response.body()).readAll().stream()
-        .filter(event -> !event.path("event").asText().equals("progress")).toList();
+        .filter(event -> !event.path("event").asString().equals("progress")).toList();
   }
 
   private static List<Integer> offsets(List<JsonNode> events) {
-    return events.stream().filter(event -> event.path("event").asText().equals("hit"))
+    return events.stream().filter(event -> event.path("event").asString().equals("hit"))
         .map(hit -> hit.path("offset").asInt()).toList();
   }
 
   private static String cursor(List<JsonNode> events) {
-    return "&cursor=" + events.getLast().path("cursor").asText();
+    return "&cursor=" + events.getLast().path("cursor").asString();
   }
 
   private static OpenTail open(String user, String path) throws Exception {
@@ -168,10 +169,10 @@ class SearchApiTest {
   void aHitThatTheFormatCannotRepresentEndsTheSearchWithACursorBeforeIt() throws Exception {
     List<JsonNode> failed = search("alice", SEARCH + "format=json&" + q("value.n > 7"));
     assertThat(failed).singleElement()
-        .matches(event -> event.path("event").asText().equals("failure") && event.path("offset").asInt() == 8);
+        .matches(event -> event.path("event").asString().equals("failure") && event.path("offset").asInt() == 8);
     List<JsonNode> continued = search("alice", SEARCH + "format=binary" + cursor(failed));
     assertThat(offsets(continued)).containsExactly(8, 9);
-    assertThat(continued.getFirst().path("key").asText()).isEqualTo("azA=");
+    assertThat(continued.getFirst().path("key").asString()).isEqualTo("azA=");
   }
 
   @Test

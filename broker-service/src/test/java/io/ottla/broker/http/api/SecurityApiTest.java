@@ -2,8 +2,6 @@ package io.ottla.broker.http.api;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.ObjectMapper;
 import io.ottla.common.metadata.MetadataLevel;
 import io.ottla.common.metadata.MetadataRecord;
 import io.ottla.common.security.Acl;
@@ -20,6 +18,7 @@ import io.ottla.common.wire.admin.AlterSecurityRequest.QuotaChange;
 import io.ottla.common.wire.admin.AlterSecurityRequest.UserAction;
 import io.ottla.common.wire.admin.AlterSecurityRequest.UserChange;
 import io.ottla.common.wire.admin.UpdateFeaturesRequest;
+import io.ottla.formats.json.JsonDefaults;
 import io.ottla.formats.security.PasswordVerifier;
 import java.net.http.HttpResponse;
 import java.util.Base64;
@@ -28,10 +27,12 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.ObjectMapper;
 
 /** Users, API keys, access control entries, quotas and levels over REST. */
 class SecurityApiTest {
-  private static final ObjectMapper MAPPER = new ObjectMapper();
+  private static final ObjectMapper MAPPER = JsonDefaults.mapper().build();
   private static final String J = "application/json";
   private static final String C = "/v3/clusters/c1/";
   private static final String ACL = """
@@ -63,7 +64,7 @@ class SecurityApiTest {
       "?permission=DENY&host=10.0.0.1,1", "?operation=READ&permission=DENY,0"})
   void aQueryFindsEntries(String query, int found) throws Exception {
     JsonNode list = json(ApiServer.get(C + "acls" + query), 200);
-    assertThat(list.path("kind").asText()).isEqualTo("KafkaAclList");
+    assertThat(list.path("kind").asString()).isEqualTo("KafkaAclList");
     assertThat(list.path("data")).hasSize(found);
   }
 
@@ -98,14 +99,14 @@ class SecurityApiTest {
     String password = "pässword of some length";
     JsonNode made = json(
         ApiServer.post(C + "users", J, "{\"user_name\":\"bob\",\"password\":\"" + password + "\"}"), 201);
-    assertThat(made.path("user_name").asText()).isEqualTo("bob");
+    assertThat(made.path("user_name").asString()).isEqualTo("bob");
     UserChange change = onlyChange().users().getFirst();
     assertThat(change.action()).isEqualTo(UserAction.CREATE);
     assertThat(PasswordVerifier.matches(String.valueOf(change.verifier()), password)).isTrue();
 
     cluster.changes.clear();
     HttpResponse<String> shortOne = ApiServer.send("PUT", C + "users/alice/password", J, "{\"password\":\"geheim\"}");
-    assertThat(json(shortOne, 400).path("message").asText()).contains("12 to 256").doesNotContain("geheim");
+    assertThat(json(shortOne, 400).path("message").asString()).contains("12 to 256").doesNotContain("geheim");
     assertThat(
         ApiServer.send("PUT", C + "users/bob/password", J, "{\"password\":\"long enough, is it?\"}").statusCode())
         .isEqualTo(404);
@@ -118,7 +119,7 @@ class SecurityApiTest {
       "half of a pair \\ud83d, surrogate"})
   void aPasswordThatNoClientCanPresentIsRejected(String password, String cause) throws Exception {
     String body = "\"password\":\"" + password + "\"}";
-    assertThat(json(ApiServer.post(C + "users", J, "{\"user_name\":\"bob\"," + body), 400).path("message").asText())
+    assertThat(json(ApiServer.post(C + "users", J, "{\"user_name\":\"bob\"," + body), 400).path("message").asString())
         .contains(cause);
     json(ApiServer.send("PUT", C + "users/alice/password", J, "{" + body), 400);
     assertThat(cluster.untouched()).isTrue();
@@ -169,8 +170,8 @@ class SecurityApiTest {
     cluster.changes.clear();
     JsonNode key = json(ApiServer.post(C + "api-keys", J, "{\"user_name\":\"alice\"}"), 201);
     assertThat(onlyChange().newScramCredentials()).hasSize(2).allSatisfy(credential -> {
-      assertThat(credential.keyId()).isEqualTo(key.path("key_id").asText());
-      assertDerivedFrom(key.path("secret").asText(), credential);
+      assertThat(credential.keyId()).isEqualTo(key.path("key_id").asString());
+      assertDerivedFrom(key.path("secret").asString(), credential);
     });
   }
 
@@ -187,12 +188,12 @@ class SecurityApiTest {
   void anApiKeysSecretIsToldOnce() throws Exception {
     JsonNode made = json(ApiServer.post(C + "api-keys", J, "{\"user_name\":\"alice\",\"lifetime_ms\":1000}"), 201);
     ApiKey key = onlyChange().newKeys().getFirst();
-    assertThat(key.matches(made.path("secret").asText())).isTrue();
-    assertThat(key.id()).isEqualTo(made.path("key_id").asText());
+    assertThat(key.matches(made.path("secret").asString())).isTrue();
+    assertThat(key.id()).isEqualTo(made.path("key_id").asString());
     assertThat(key.expiresMs() - key.createdMs()).isEqualTo(1_000);
 
     JsonNode known = json(ApiServer.get(C + "api-keys"), 200).path("data").path(0);
-    assertThat(known.path("key_id").asText()).isEqualTo("5f1d9a20c4e83b77");
+    assertThat(known.path("key_id").asString()).isEqualTo("5f1d9a20c4e83b77");
     assertThat(known.path("secret").isNull()).isTrue();
     assertThat(ApiServer.send("DELETE", C + "api-keys/nope", J, "").statusCode()).isEqualTo(404);
   }

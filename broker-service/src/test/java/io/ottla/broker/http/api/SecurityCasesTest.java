@@ -171,7 +171,7 @@ class SecurityCasesTest {
         HttpResponse<String> response = server.send("mallory", operation.method().toUpperCase(Locale.ROOT), url,
             body.getKey(), body.getValue());
         if (response.statusCode() != 403) {
-          open.add(operation.node().path("operationId").asText());
+          open.add(operation.node().path("operationId").asString());
           assertThat(response.body()).as(url).doesNotContain("orders", "a-1", "alice");
         }
       }

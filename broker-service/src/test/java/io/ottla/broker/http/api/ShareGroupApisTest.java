@@ -9,7 +9,6 @@ import static io.ottla.common.security.AclOperation.DESCRIBE;
 import static io.ottla.common.security.AclOperation.READ;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import io.ottla.broker.group.GroupCall;
 import io.ottla.broker.group.GroupFacade;
 import io.ottla.broker.group.core.KafkaGroupSettings;
@@ -70,6 +69,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
 import org.mockito.Mockito;
+import tools.jackson.databind.JsonNode;
 
 /** The Kafka APIs for share groups together with the REST API for queues, on real coordinators and with ACLs. */
 @Tag("queues")
@@ -242,8 +242,8 @@ class ShareGroupApisTest {
     allow(AclOperation.WRITE, ResourceType.TOPIC, "own");
     assertThat(errors(heartbeat(0, "work", "own"))).isEmpty();
 
-    assertThat(json(http("GET", QUEUE + "?topic=work", "")).path("owner").asText()).isEqualTo("User:admin");
-    assertThat(json(http("GET", QUEUE + "?topic=own", "")).path("blocked_reason").asText())
+    assertThat(json(http("GET", QUEUE + "?topic=work", "")).path("owner").asString()).isEqualTo("User:admin");
+    assertThat(json(http("GET", QUEUE + "?topic=own", "")).path("blocked_reason").asString())
         .contains("User:bob lacks WRITE on the dead-letter topic");
   }
 
@@ -303,7 +303,7 @@ class ShareGroupApisTest {
   void deletingOffsetsKeepsAQueueThatWasCreatedOverHttp() throws Exception {
     json(http("PUT", QUEUE, "{'topic':'work','ordering':'key'}"));
     assertThat(deleteOffsets("work")).containsExactly(Errors.GROUP_ID_NOT_FOUND);
-    assertThat(json(http("GET", QUEUE, "")).path("ordering").asText()).isEqualTo("key");
+    assertThat(json(http("GET", QUEUE, "")).path("ordering").asString()).isEqualTo("key");
   }
 
   @Test

@@ -9,7 +9,6 @@ import static io.ottla.broker.http.api.QueueFixtures.send;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import io.ottla.broker.queue.ShareQueues;
 import io.ottla.common.metadata.ConfigResource;
 import io.ottla.common.metadata.MetadataRecord;
@@ -23,6 +22,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import tools.jackson.databind.JsonNode;
 
 /** The queues that share consumers create, and how HTTP clients select them. */
 @Tag("always")
@@ -93,8 +93,8 @@ class ShareQueuesApiTest {
     join("g", first);
     join("g", second);
 
-    assertThat(json(ApiServer.get("/queues/g")).path("topic").asText()).isEqualTo(first);
-    assertThat(json(ApiServer.get("/queues")).findValuesAsText("topic")).as("the order of a restore")
+    assertThat(json(ApiServer.get("/queues/g")).path("topic").asString()).isEqualTo(first);
+    assertThat(json(ApiServer.get("/queues")).findValuesAsString("topic")).as("the order of a restore")
         .containsExactly(first, second);
   }
 
@@ -105,7 +105,7 @@ class ShareQueuesApiTest {
     join("g", "dead");
     append(cluster, 1);
 
-    assertThat(json(ApiServer.get("/queues")).findValuesAsText("topic")).containsExactlyInAnyOrder("work", "dead");
+    assertThat(json(ApiServer.get("/queues")).findValuesAsString("topic")).containsExactlyInAnyOrder("work", "dead");
     assertThat(outcome(send("DELETE", "/queues/g", ""))).isEqualTo("400/400");
     assertThat(outcome(ApiServer.get("/queues/g?topic=orders"))).isEqualTo("404/40410");
     JsonNode received = json(send("POST", "/queues/g/receive", "{'topic':'work'}"));
@@ -115,7 +115,7 @@ class ShareQueuesApiTest {
     assertThat(ack.headers().allValues("Warning")).isEmpty();
 
     assertThat(outcome(send("DELETE", "/queues/g?topic=work", ""))).isEqualTo("204");
-    assertThat(json(ApiServer.get("/queues/g")).path("topic").asText()).isEqualTo("dead");
+    assertThat(json(ApiServer.get("/queues/g")).path("topic").asString()).isEqualTo("dead");
     assertThat(List.of(shares.delete("g", id("work")), shares.delete("g", id("dead")))).containsExactly(false, true);
   }
 
@@ -129,7 +129,7 @@ class ShareQueuesApiTest {
     assertThat(join("jobs", "work")).isEqualTo(before);
     assertThat(outcome(send("PUT", "/queues/jobs", "{'topic':'orders'}"))).isEqualTo("200");
     assertThat(cluster.image().queues().get("jobs")).isEqualTo(before);
-    assertThat(json(send("POST", "/queues/jobs/receive", "")).findValuesAsText("topic")).containsExactly("work");
+    assertThat(json(send("POST", "/queues/jobs/receive", "")).findValuesAsString("topic")).containsExactly("work");
   }
 
   @ParameterizedTest
@@ -143,7 +143,7 @@ class ShareQueuesApiTest {
     assertThat(outcome(send("PUT", "/queues/" + path, "{'topic':'work','share_group':true}"))).isEqualTo("200");
 
     JsonNode described = json(ApiServer.get("/queues/" + path + "?topic=work"));
-    assertThat(described.path("name").asText()).isEqualTo(group);
+    assertThat(described.path("name").asString()).isEqualTo(group);
     assertThat(described.path("share_group").asBoolean()).isTrue();
     assertThat(shares.deleteAll(group)).isEqualTo(2);
   }

@@ -2,12 +2,11 @@ package io.ottla.broker.http.api;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.ObjectMapper;
 import io.ottla.common.security.Acl;
 import io.ottla.common.security.AclOperation;
 import io.ottla.common.security.ResourceType;
 import io.ottla.common.wire.replica.TrafficReport;
+import io.ottla.formats.json.JsonDefaults;
 import java.net.http.HttpResponse;
 import java.util.Collections;
 import java.util.List;
@@ -20,6 +19,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import tools.jackson.databind.JsonNode;
 
 /** The traffic statistics, with authentication and ACLs. Broker 1 serves the requests. */
 @Tag("console")
@@ -53,7 +53,7 @@ class StatsApiTest {
   private static JsonNode stats(String query) throws Exception {
     HttpResponse<String> response = server.get("bob", STATS + query);
     assertThat(response.statusCode()).as(response.body()).isEqualTo(200);
-    return new ObjectMapper().readTree(response.body());
+    return JsonDefaults.mapper().build().readTree(response.body());
   }
 
   @Test
@@ -64,9 +64,9 @@ class StatsApiTest {
 
     JsonNode stats = stats("");
 
-    assertThat(stats.fieldNames()).toIterable().containsExactly("step_ms", "end", "series", "current", "missing");
+    assertThat(stats.propertyNames()).containsExactly("step_ms", "end", "series", "current", "missing");
     assertThat(stats.path("end").asLong() % stats.path("step_ms").asLong()).isZero();
-    assertThat(stats.path("series").fieldNames()).toIterable().containsExactlyInAnyOrder("records_in", "bytes_in",
+    assertThat(stats.path("series").propertyNames()).containsExactlyInAnyOrder("records_in", "bytes_in",
         "bytes_out", "produce_p50_ms", "produce_p99_ms");
     assertThat(stats.path("series")).allMatch(series -> series.size() == 360);
     assertThat(stats.at("/series/records_in/359").asDouble()).isEqualTo(5);

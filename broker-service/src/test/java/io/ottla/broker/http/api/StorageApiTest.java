@@ -2,8 +2,6 @@ package io.ottla.broker.http.api;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.ObjectMapper;
 import io.ottla.common.id.TopicIdPartition;
 import io.ottla.common.metadata.MetadataLevel;
 import io.ottla.common.metadata.MetadataRecord;
@@ -24,6 +22,7 @@ import io.ottla.common.wire.replica.StorageMessages.PositionsStatus;
 import io.ottla.common.wire.replica.StorageMessages.StatusResponse;
 import io.ottla.common.wire.replica.StorageMessages.SyncRequest;
 import io.ottla.common.wire.replica.StorageMessages.SyncResponse;
+import io.ottla.formats.json.JsonDefaults;
 import java.net.http.HttpResponse;
 import java.util.Collections;
 import java.util.List;
@@ -37,6 +36,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
+import tools.jackson.databind.JsonNode;
 
 /** The routes of tiered storage on a broker with ACLs. Brokers 1 and 2 lead the partitions of the topic "cold". */
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
@@ -106,15 +106,15 @@ class StorageApiTest {
 
   private static JsonNode json(HttpResponse<String> response, int status) throws Exception {
     assertThat(response.statusCode()).as(response.body()).isEqualTo(status);
-    return new ObjectMapper().readTree(response.body());
+    return JsonDefaults.mapper().build().readTree(response.body());
   }
 
   @Test
   void theStatusJoinsTheMetadataWithTheReportsOfTheCurrentLeaders() throws Exception {
     JsonNode status = json(server.get("admin", STORAGE), 200);
-    assertThat(status.findValuesAsText("bucket_state")).startsWith("DENIED", "OK", "UNKNOWN");
+    assertThat(status.findValuesAsString("bucket_state")).startsWith("DENIED", "OK", "UNKNOWN");
     assertThat(status.path("checkpoint_age_ms").asLong()).isEqualTo(40);
-    assertThat(status.at("/problems/0").asText()).contains("Brokers [1, 2, 3] have no bucket");
+    assertThat(status.at("/problems/0").asString()).contains("Brokers [1, 2, 3] have no bucket");
     assertThat(status.at("/sources").toString()).isEqualTo("[{\"cluster_id\":\"lost\",\"is_adopted\":false}]");
     assertThat(status.path("topics").toString()).contains("""
         {"topic_name":"cold","mode":"TIERED","state":"ACTIVE","local_bytes":660,"remote_bytes":7000,\
@@ -138,7 +138,7 @@ class StorageApiTest {
 
   @Test
   void aBrokerThatCannotFenceTheSourceDoesNotAdoptIt() throws Exception {
-    assertThat(post("admin", "/sources/lost/adopt?force=true", 400).path("message").asText()).contains("has no bucket");
+    assertThat(post("admin", "/sources/lost/adopt?force=true", 400).path("message").asString()).contains("has no bucket");
     assertThat(server.cluster.changes).isEmpty();
   }
 
@@ -185,7 +185,7 @@ class StorageApiTest {
       }
       return List.of("The bucket hangs.");
     });
-    assertThat(post("admin", "/sync", 503).path("message").asText()).contains("cold-0 has no leader",
+    assertThat(post("admin", "/sync", 503).path("message").asString()).contains("cold-0 has no leader",
         "Broker 2: The bucket hangs.", "has not confirmed the checkpoint");
   }
 
@@ -196,7 +196,7 @@ class StorageApiTest {
             : new PositionsStatus(500, 500, null));
     JsonNode status = json(server.get("admin", STORAGE), 200);
     assertThat(status.path("positions_age_ms").asLong()).isEqualTo(900);
-    assertThat(status.path("positions_held_by").asText()).isEqualTo("cold-1");
+    assertThat(status.path("positions_held_by").asString()).isEqualTo("cold-1");
     assertThat(json(server.get("bob", STORAGE), 200).path("positions_held_by").isNull()).isTrue();
   }
 }

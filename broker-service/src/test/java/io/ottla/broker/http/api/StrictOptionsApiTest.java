@@ -73,7 +73,7 @@ class StrictOptionsApiTest {
   @CsvSource({"&dry_run=true, dry_run", "' If-Match:*', If-Match", "' Idempotency-Key:a', Idempotency-Key"})
   void everyOperationRejectsASafeguardThatItDoesNotHonor(String option, String name) throws Exception {
     for (Operation operation : operations()) {
-      if (!operation.node().path("parameters").findValuesAsText("name").contains(name)) {
+      if (!operation.node().path("parameters").findValuesAsString("name").contains(name)) {
         assertRejected(send(operation, option, exampleBody(operation)), "'" + name + "' would have no effect");
       }
     }

@@ -4,7 +4,6 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-import com.fasterxml.jackson.databind.ObjectMapper;
 import io.ottla.broker.group.GroupCall;
 import io.ottla.broker.group.core.GroupSettings;
 import io.ottla.common.config.Dialect;
@@ -13,6 +12,7 @@ import io.ottla.common.memory.MemoryUse;
 import io.ottla.common.metadata.MetadataRecord;
 import io.ottla.common.metadata.PartitionState;
 import io.ottla.common.record.Record;
+import io.ottla.formats.json.JsonDefaults;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.Socket;
@@ -106,7 +106,7 @@ class TailApiTest {
     String line = OpenTail.ndjson(url).rest().getFirst();
 
     assertThat(line).doesNotContainPattern("\\R").contains("\\u0085\\u2028\\u2029 Å✅\u2027\u202a\u00a8x");
-    assertThat(new ObjectMapper().readTree(line).path("value").asText())
+    assertThat(JsonDefaults.mapper().build().readTree(line).path("value").asString())
         .isEqualTo(format.equals("text") ? value : value.substring(1, value.length() - 1));
     assertThat(OpenTail.sse(url).rest()).contains("data: " + line);
   }

@@ -39,7 +39,7 @@ class TransactionsApiTest {
   }
 
   private static List<String> ids(String query) throws Exception {
-    return json(ApiServer.get("/transactions" + query)).findValuesAsText("transactional_id");
+    return json(ApiServer.get("/transactions" + query)).findValuesAsString("transactional_id");
   }
 
   private static HttpResponse<String> abort(String segment) throws Exception {
@@ -48,7 +48,7 @@ class TransactionsApiTest {
   }
 
   private static String state(String segment) throws Exception {
-    return json(ApiServer.get("/transactions/" + segment)).path("state").asText();
+    return json(ApiServer.get("/transactions/" + segment)).path("state").asString();
   }
 
   @Test
@@ -104,7 +104,7 @@ class TransactionsApiTest {
   void anIdMayContainAnyCharacter(String id) throws Exception {
     begin(cluster, id);
     String segment = URLEncoder.encode(id, StandardCharsets.UTF_8).replace("+", "%20").replace(".", "%2E");
-    assertThat(json(ApiServer.get("/transactions/" + segment)).path("transactional_id").asText()).isEqualTo(id);
+    assertThat(json(ApiServer.get("/transactions/" + segment)).path("transactional_id").asString()).isEqualTo(id);
     assertThat(json(abort(segment)).path("aborted").asBoolean()).isTrue();
   }
 

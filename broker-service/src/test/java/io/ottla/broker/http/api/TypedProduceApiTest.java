@@ -6,9 +6,6 @@ import static io.ottla.broker.records.typed.TestSubjects.STRING;
 import static io.ottla.broker.schema.TestSchemas.json;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.ObjectMapper;
-import com.fasterxml.jackson.databind.node.TextNode;
 import io.ottla.broker.records.produce.Acks;
 import io.ottla.broker.records.produce.ProduceCommand;
 import io.ottla.broker.records.produce.ProducerRecord;
@@ -24,6 +21,7 @@ import io.ottla.common.record.Murmur2;
 import io.ottla.common.record.Record;
 import io.ottla.common.security.AclOperation;
 import io.ottla.common.security.ResourceType;
+import io.ottla.formats.json.JsonDefaults;
 import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
 import java.nio.file.Path;
@@ -39,6 +37,8 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.node.StringNode;
 
 /** Encoding and validation on the produce endpoints, against a real leader. */
 @Tag("schemas") // starts a broker for each case
@@ -83,7 +83,7 @@ class TypedProduceApiTest {
 
   private static JsonNode read(int status, HttpResponse<String> response) throws Exception {
     assertThat(response.statusCode()).as(response.body()).isEqualTo(status);
-    return new ObjectMapper().readTree(response.body());
+    return JsonDefaults.mapper().build().readTree(response.body());
   }
 
   private List<String> values() {
@@ -92,7 +92,7 @@ class TypedProduceApiTest {
   }
 
   private static String quoted(String schema) {
-    return TextNode.valueOf(schema).toString();
+    return StringNode.valueOf(schema).toString();
   }
 
   @ParameterizedTest
@@ -164,7 +164,7 @@ class TypedProduceApiTest {
   @Test
   void aSubjectAloneDoesNotChangeATopic() throws Exception {
     assertThat(read(200, post(BODY, JSON, "{'id':7}")).path("value_schema_id").isNull()).isTrue();
-    assertThat(read(200, post(V3, JSON, "{'value':{'data':{'id':7}}}")).at("/value/type").asText()).isEqualTo("JSON");
+    assertThat(read(200, post(V3, JSON, "{'value':{'data':{'id':7}}}")).at("/value/type").asString()).isEqualTo("JSON");
     assertThat(broker.values()).containsOnly(json("{'id':7}"));
     assertThat(read(400, post(BODY + "?value_message=M", JSON, "{'id':7}")).toString()).contains("value_message");
   }
@@ -195,7 +195,7 @@ class TypedProduceApiTest {
     broker.set("value.schema.validation", "id");
     JsonNode error = read(422, post(BODY, JSON, "[{'id':1},{'id':2,'note':3}]"));
     assertThat(error.path("error_code").asInt()).isEqualTo(42211);
-    assertThat(error.at("/errors/0/record") + error.at("/errors/0/path").asText()).isEqualTo("1/note");
+    assertThat(error.at("/errors/0/record") + error.at("/errors/0/path").asString()).isEqualTo("1/note");
     assertThat(values()).isEmpty();
     assertThat(broker.rejectedBySchema).hasValue(2);
   }
@@ -277,7 +277,7 @@ class TypedProduceApiTest {
       assertThat(one.key()).isEqualTo(key);
       assertThat(one.headers()).extracting(Header::key).containsExactly("content-type");
     });
-    assertThat(read(422, post(V2, JSON, "{'records':[{'key':{}}]}")).at("/errors/0/part").asText()).isEqualTo("key");
+    assertThat(read(422, post(V2, JSON, "{'records':[{'key':{}}]}")).at("/errors/0/part").asString()).isEqualTo("key");
   }
 
   @Test
@@ -369,7 +369,7 @@ class TypedProduceApiTest {
   void aV3SchemaIsRegisteredUnderItsRecordName() throws Exception {
     JsonNode report = read(200, post(V3, JSON, "{'value':{'type':'AVRO','subject_name_strategy':'TOPIC_RECORD_NAME',"
         + "'schema':" + quoted(PAID_ORDER) + ",'data':{'paid':true}}}"));
-    assertThat(report.at("/value/subject").asText()).isEqualTo("orders-shop.Order");
+    assertThat(report.at("/value/subject").asString()).isEqualTo("orders-shop.Order");
     assertThat(values()).containsExactly("000000000201");
   }
 

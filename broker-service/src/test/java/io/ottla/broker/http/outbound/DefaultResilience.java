@@ -6,7 +6,7 @@ import io.github.resilience4j.retry.RetryConfig;
 import io.github.resilience4j.retry.RetryRegistry;
 import io.ottla.broker.boot.ResilienceWiring;
 import io.ottla.common.time.MonotonicClock;
-import org.springframework.boot.actuate.health.StatusAggregator;
+import org.springframework.boot.health.actuate.endpoint.StatusAggregator;
 import org.springframework.context.annotation.AnnotationConfigApplicationContext;
 
 /** The production defaults of circuit breakers and retries, for brokers that tests assemble without Spring. */

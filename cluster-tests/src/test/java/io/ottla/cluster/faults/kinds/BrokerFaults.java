@@ -2,7 +2,6 @@ package io.ottla.cluster.faults.kinds;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import io.ottla.cluster.faults.CheckedRun;
 import io.ottla.cluster.faults.Fault;
 import io.ottla.cluster.faults.FaultContext;
@@ -18,6 +17,7 @@ import java.util.Optional;
 import java.util.TreeMap;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
+import tools.jackson.databind.JsonNode;
 
 /**
  * The faults that change the set of brokers. The controller must repair and balance the replicas without any request.
@@ -148,7 +148,7 @@ final class BrokerFaults {
 
   /** Returns whether no obstacle has kept the controller from planning a move. */
   private static boolean isComplete(JsonNode plan) {
-    return plan.path("obstacles").valueStream().allMatch(one -> one.path("reason").asText().equals("BROKERS_CHANGED"));
+    return plan.path("obstacles").valueStream().allMatch(one -> one.path("reason").asString().equals("BROKERS_CHANGED"));
   }
 
   /** Returns the number of replicas by broker id, from the topics' descriptions and not from the planner. */

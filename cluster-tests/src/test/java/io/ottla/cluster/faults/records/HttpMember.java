@@ -1,6 +1,5 @@
 package io.ottla.cluster.faults.records;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import io.ottla.cli.client.HttpTransport.Result;
 import io.ottla.cli.client.Reply;
 import io.ottla.cluster.faults.records.RecordedGroup.Progress;
@@ -17,6 +16,7 @@ import java.util.Map;
 import java.util.TreeMap;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
+import tools.jackson.databind.JsonNode;
 
 /**
  * A group member that uses the REST API through any broker. Each poll releases the partitions of the previous poll, so
@@ -70,7 +70,7 @@ final class HttpMember implements RecordedGroup.Member {
     Map<Integer, List<Event.Seen>> polled = new TreeMap<>();
     for (JsonNode record : reply.json()) {
       polled.computeIfAbsent(record.path("partition").intValue(), _ -> new ArrayList<>()).add(new Event.Seen(
-          record.path("offset").longValue(), record.path("key").asText(), record.path("value").toString()));
+          record.path("offset").longValue(), record.path("key").asString(), record.path("value").toString()));
     }
     polled.forEach((partition, records) -> {
       long first = records.getFirst().offset();

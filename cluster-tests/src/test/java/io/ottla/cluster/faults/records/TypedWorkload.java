@@ -3,7 +3,6 @@ package io.ottla.cluster.faults.records;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import io.ottla.cli.client.HttpTransport.Result;
 import io.ottla.cli.client.Reply;
 import io.ottla.cluster.faults.CheckedRun;
@@ -26,6 +25,7 @@ import org.apache.kafka.clients.producer.ProducerRecord;
 import org.apache.kafka.common.InvalidRecordException;
 import org.apache.kafka.common.serialization.ByteArraySerializer;
 import org.apache.kafka.common.utils.Utils;
+import tools.jackson.databind.JsonNode;
 
 /**
  * Writes Avro to a typed topic whose schema keeps changing: as JSON over HTTP, and as bytes with a Kafka producer.

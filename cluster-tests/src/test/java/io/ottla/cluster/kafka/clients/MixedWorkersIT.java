@@ -10,8 +10,6 @@ import static org.apache.kafka.clients.consumer.AcknowledgeType.RELEASE;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.node.MissingNode;
 import io.ottla.cli.client.HttpTransport.Result;
 import io.ottla.cli.client.Reply;
 import io.ottla.cluster.kafka.KafkaTarget;
@@ -33,6 +31,8 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.api.parallel.Execution;
 import org.junit.jupiter.api.parallel.ExecutionMode;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.node.MissingNode;
 
 /** HTTP workers and share consumers work on one queue, with its order, filter, delays and dead letters. */
 @Tag(Fixture.TAG)
@@ -141,7 +141,7 @@ class MixedWorkersIT {
     member.next();
     assertThat(member.commit()).isEmpty();
     JsonNode queue = HTTP.getJson(url, ClientProcess.LIMIT);
-    assertThat(List.of(queue.path("topic").asText(), queue.path("max_deliveries").asInt(),
+    assertThat(List.of(queue.path("topic").asString(), queue.path("max_deliveries").asInt(),
         queue.path("lease_ms").asInt())).containsExactly(group.topic, 7, 60_000);
 
     post("/pause", Map.of());
@@ -172,12 +172,12 @@ class MixedWorkersIT {
   /** Receives one record over HTTP, which must be {@code VALUE#DELIVERY_COUNT}. */
   private JsonNode receive(String expected) {
     JsonNode record = post("/receive?format=text&timeout=20000", Map.of()).path(0);
-    assertThat(record.path("value").asText() + "#" + record.path("delivery_count")).isEqualTo(expected);
+    assertThat(record.path("value").asString() + "#" + record.path("delivery_count")).isEqualTo(expected);
     return record;
   }
 
   private void settle(String path, JsonNode record) {
-    post(path, Map.of("receipts", List.of(record.path("receipt").asText())));
+    post(path, Map.of("receipts", List.of(record.path("receipt").asString())));
   }
 
   private JsonNode post(String path, Map<String, ?> body) {

@@ -2,7 +2,6 @@ package io.ottla.cluster.kafka.clients;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import io.ottla.cluster.kafka.KafkaTarget;
 import io.ottla.cluster.kit.Http;
 import java.io.IOException;
@@ -10,6 +9,7 @@ import java.nio.file.Files;
 import java.util.List;
 import java.util.Map;
 import org.apache.kafka.clients.admin.NewTopic;
+import tools.jackson.databind.JsonNode;
 
 /** Exchanges records of each schema type between a registry client and plain HTTP, through a typed topic. */
 final class RegistryScenario {
@@ -66,7 +66,7 @@ final class RegistryScenario {
     assertThat(record.path("value")).as("%s", record).hasToString("{\"id\":7,\"note\":\"rush\"}");
     JsonNode version = get("/subjects/" + topic + "-value/versions/latest");
     assertThat(record.path("value_schema_id")).isEqualTo(version.get("id"));
-    assertThat(version.path("schemaType").asText("AVRO")).isEqualTo(type);
+    assertThat(version.path("schemaType").asString("AVRO")).isEqualTo(type);
 
     produce(topic);
     assertThat(client.execute("read", type, topic, 2)).containsExactly("7 rush", "8 later");

@@ -1,6 +1,5 @@
 package io.ottla.common.metadata.json;
 
-import com.fasterxml.jackson.core.JsonGenerator;
 import io.ottla.common.metadata.CopyVersion;
 import io.ottla.common.metadata.LostHistory;
 import io.ottla.common.metadata.MetadataImage;
@@ -10,6 +9,7 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
 import org.jspecify.annotations.Nullable;
+import tools.jackson.core.JsonGenerator;
 
 /**
  * A broker's stored copy of the metadata, from which {@code ottla quorum recover} can rebuild a controller. The file is

@@ -1,6 +1,5 @@
 package io.ottla.common.metadata.json;
 
-import com.fasterxml.jackson.core.JsonGenerator;
 import io.ottla.common.metadata.LeaderRecoveryState;
 import io.ottla.common.metadata.MetadataImage;
 import io.ottla.common.metadata.MetadataReplayException;
@@ -11,6 +10,7 @@ import java.io.OutputStream;
 import java.util.List;
 import java.util.UUID;
 import org.jspecify.annotations.Nullable;
+import tools.jackson.core.JsonGenerator;
 
 /**
  * The streaming codec of metadata snapshots: one JSON object per line, in a canonical order, so that equal images have

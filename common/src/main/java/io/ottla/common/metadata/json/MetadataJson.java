@@ -1,7 +1,5 @@
 package io.ottla.common.metadata.json;
 
-import com.fasterxml.jackson.core.JsonProcessingException;
-import com.fasterxml.jackson.core.JsonToken;
 import io.ottla.common.metadata.LeaderRecoveryState;
 import io.ottla.common.metadata.MetadataRecord;
 import io.ottla.common.metadata.MetadataRecord.BrokerChange;
@@ -12,6 +10,8 @@ import java.io.UncheckedIOException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.UUID;
+import tools.jackson.core.JacksonException;
+import tools.jackson.core.JsonToken;
 
 /**
  * The codec of metadata log entries. An entry is a UTF-8 JSON array of records, each an object with {@code type},
@@ -31,7 +31,7 @@ public final class MetadataJson {
   public static byte[] encode(List<? extends MetadataRecord> records) {
     try {
       return StrictMapper.MAPPER.writeValueAsBytes(records.stream().map(RecordJson::stored).toList());
-    } catch (JsonProcessingException e) {
+    } catch (JacksonException e) {
       throw new UncheckedIOException("Cannot encode metadata records", e);
     }
   }

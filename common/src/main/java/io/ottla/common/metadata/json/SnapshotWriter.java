@@ -1,6 +1,5 @@
 package io.ottla.common.metadata.json;
 
-import com.fasterxml.jackson.core.JsonGenerator;
 import io.ottla.common.metadata.BrokerRegistration;
 import io.ottla.common.metadata.LeaderRecoveryState;
 import io.ottla.common.metadata.MetadataImage;
@@ -23,6 +22,7 @@ import java.util.Collections;
 import java.util.List;
 import java.util.UUID;
 import org.jspecify.annotations.Nullable;
+import tools.jackson.core.JsonGenerator;
 
 /** Writes one image in the format of {@link ImageSnapshot}. */
 final class SnapshotWriter {

@@ -1,10 +1,5 @@
 package io.ottla.common.metadata.json;
 
-import com.fasterxml.jackson.core.JsonParseException;
-import com.fasterxml.jackson.core.JsonParser;
-import com.fasterxml.jackson.core.JsonToken;
-import com.fasterxml.jackson.core.util.JsonParserDelegate;
-import com.fasterxml.jackson.databind.exc.UnrecognizedPropertyException;
 import io.ottla.common.metadata.MetadataReplayException;
 import io.ottla.common.metadata.PartitionState;
 import java.io.IOException;
@@ -12,6 +7,11 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
+import tools.jackson.core.JsonParser;
+import tools.jackson.core.JsonToken;
+import tools.jackson.core.exc.StreamReadException;
+import tools.jackson.core.util.JsonParserDelegate;
+import tools.jackson.databind.exc.UnrecognizedPropertyException;
 
 /**
  * Reads a stream of stored objects: first an object's type, then its fields. Malformed input is an {@link IOException};
@@ -48,7 +48,7 @@ final class TypedReader extends JsonParserDelegate {
 
   /** Deserializes the remaining fields of the current object. Call {@link #type} first. */
   <T> T fields(Class<T> shape) throws IOException {
-    require(nextToken() == JsonToken.FIELD_NAME, "an object has no fields");
+    require(nextToken() == JsonToken.PROPERTY_NAME, "an object has no fields");
     try {
       return StrictMapper.MAPPER.readValue(this, shape);
     } catch (UnrecognizedPropertyException e) {
@@ -56,9 +56,9 @@ final class TypedReader extends JsonParserDelegate {
     }
   }
 
-  void require(boolean condition, String problem) throws JsonParseException {
+  void require(boolean condition, String problem) throws StreamReadException {
     if (!condition) {
-      throw new JsonParseException(this, problem);
+      throw new StreamReadException(this, problem);
     }
   }
 

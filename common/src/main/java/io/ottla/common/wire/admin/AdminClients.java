@@ -1,10 +1,10 @@
 package io.ottla.common.wire.admin;
 
-import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.ottla.common.security.Caller;
 import io.ottla.common.wire.WireJson;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
+import tools.jackson.databind.node.ObjectNode;
 
 /**
  * The clients on whose behalf a broker forwards an admin request, so that the controller can authorize the request

@@ -1,10 +1,10 @@
 package io.ottla.common.wire.admin;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import io.ottla.common.security.Caller;
 import io.ottla.common.wire.WireJson;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
+import tools.jackson.databind.JsonNode;
 
 /**
  * Requests of one {@link AdminCall} that the controller commits as one entry. The response is the array of their

@@ -1,10 +1,10 @@
 package io.ottla.common.wire.broker;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import io.ottla.common.metadata.EntryId;
 import io.ottla.common.wire.LeaderAddress;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
+import tools.jackson.databind.JsonNode;
 
 /**
  * The response to {@code GET /cluster/v1/metadata?fromIndex=&maxBytes=&maxWaitMs=}. It contains only committed entries,

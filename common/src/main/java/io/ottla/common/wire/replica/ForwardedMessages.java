@@ -1,12 +1,12 @@
 package io.ottla.common.wire.replica;
 
 import com.fasterxml.jackson.annotation.JsonInclude;
-import com.fasterxml.jackson.databind.JsonNode;
 import io.ottla.common.error.ErrorCode;
 import io.ottla.common.security.Caller;
 import java.util.List;
 import java.util.UUID;
 import org.jspecify.annotations.Nullable;
+import tools.jackson.databind.JsonNode;
 
 /** Requests and responses that one broker forwards to the leader of a partition. */
 public final class ForwardedMessages {

@@ -5,8 +5,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.Assertions.catchThrowable;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.ottla.common.metadata.ConfigResource;
 import io.ottla.common.metadata.LeaderRecoveryState;
 import io.ottla.common.metadata.MetadataFixtures;
@@ -24,6 +22,8 @@ import java.util.regex.Pattern;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.node.ObjectNode;
 
 class MetadataJsonTest {
 
@@ -94,10 +94,10 @@ class MetadataJsonTest {
     Set<String> optional = new TreeSet<>();
     for (String entry : goldenEntries()) {
       JsonNode fields = StrictMapper.MAPPER.readTree(entry).get(0);
-      fields.fieldNames().forEachRemaining(name -> {
+      fields.propertyNames().forEach(name -> {
         String json = "[" + fields.<ObjectNode>deepCopy().without(name) + "]";
         if (!(catchThrowable(() -> MetadataJson.decode(json.getBytes(UTF_8))) instanceof MetadataReplayException)) {
-          optional.add(fields.get("type").asText() + "." + name);
+          optional.add(fields.get("type").asString() + "." + name);
         }
       });
     }

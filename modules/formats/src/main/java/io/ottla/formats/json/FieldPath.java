@@ -1,9 +1,8 @@
 package io.ottla.formats.json;
 
-import com.fasterxml.jackson.core.JsonParser;
-import com.fasterxml.jackson.core.JsonToken;
-import java.io.IOException;
 import org.jspecify.annotations.Nullable;
+import tools.jackson.core.JsonParser;
+import tools.jackson.core.JsonToken;
 
 /**
  * A dotted path to a field of a JSON value. A dot separates the names of nested objects, or is part of a name such as
@@ -13,7 +12,7 @@ public record FieldPath(String dotted) {
   /** Converts the value at the parser's current token, and leaves the parser at that value's last token. */
   @FunctionalInterface
   public interface KeyReader {
-    byte[] read(JsonParser json) throws IOException;
+    byte[] read(JsonParser json);
   }
 
   /** A field that matches the path. */
@@ -33,12 +32,12 @@ public record FieldPath(String dotted) {
   }
 
   /** Searches the value at the current token and advances to its last token. Returns null if no field matches. */
-  public @Nullable Match find(JsonParser json, KeyReader reader) throws IOException {
+  public @Nullable Match find(JsonParser json, KeyReader reader) {
     return find(json, reader, 0, 0);
   }
 
   /** @param at the index of the first character of the path that remains to be matched */
-  private @Nullable Match find(JsonParser json, KeyReader reader, int at, int depth) throws IOException {
+  private @Nullable Match find(JsonParser json, KeyReader reader, int at, int depth) {
     if (at > dotted.length()) {
       return new Match(depth, json.currentToken() == JsonToken.VALUE_NULL ? null : reader.read(json));
     }
@@ -47,7 +46,7 @@ public record FieldPath(String dotted) {
       return null;
     }
     Match best = null;
-    for (String name = json.nextFieldName(); name != null; name = json.nextFieldName()) {
+    for (String name = json.nextName(); name != null; name = json.nextName()) {
       json.nextToken();
       int end = at + name.length();
       if (dotted.startsWith(name, at) && (end == dotted.length() || dotted.charAt(end) == '.')) {

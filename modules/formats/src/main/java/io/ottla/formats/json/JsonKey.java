@@ -1,12 +1,8 @@
 package io.ottla.formats.json;
 
-import com.fasterxml.jackson.core.JsonFactory;
-import com.fasterxml.jackson.core.JsonParser;
-import com.fasterxml.jackson.core.JsonToken;
 import io.ottla.formats.text.ByteScan;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
-import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -14,6 +10,11 @@ import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
+import tools.jackson.core.JacksonException;
+import tools.jackson.core.JsonParser;
+import tools.jackson.core.JsonToken;
+import tools.jackson.core.ObjectReadContext;
+import tools.jackson.core.json.JsonFactory;
 
 /**
  * Canonicalizes a record key that is given as JSON. All ways of producing use this form, so equal JSON values become
@@ -30,7 +31,7 @@ public final class JsonKey {
 
   /** Returns the canonical bytes of one JSON value. Throws {@link IOException} for other input or an exceeded limit. */
   public static byte[] of(byte[] json) throws IOException {
-    try (JsonParser parser = PARSERS.createParser(json)) {
+    try (JsonParser parser = PARSERS.createParser(ObjectReadContext.empty(), json)) {
       if (parser.nextToken() == null) {
         throw new IOException("no JSON value");
       }
@@ -39,11 +40,13 @@ public final class JsonKey {
         throw new IOException("more than one JSON value");
       }
       return key;
+    } catch (JacksonException e) {
+      throw JsonFailure.checked(e);
     }
   }
 
   /** Returns the canonical bytes of the value at the parser's current token, and advances to the value's last token. */
-  public static byte[] read(JsonParser parser) throws IOException {
+  public static byte[] read(JsonParser parser) {
     byte[] plain = parser.currentToken() == JsonToken.VALUE_STRING ? plainString(parser) : null;
     if (plain != null) {
       return plain;
@@ -75,10 +78,8 @@ public final class JsonKey {
     if (isAsWritten(json, from, to)) {
       return Arrays.copyOfRange(json, from + 1, to - 1);
     }
-    try (JsonParser parser = PARSERS.createParser(json, from, to - from)) {
-      return Utf8.encode(parser.nextTextValue());
-    } catch (IOException e) {
-      throw new UncheckedIOException(e);
+    try (JsonParser parser = PARSERS.createParser(ObjectReadContext.empty(), json, from, to - from)) {
+      return Utf8.encode(parser.nextStringValue());
     }
   }
 
@@ -88,13 +89,13 @@ public final class JsonKey {
   }
 
   /** The fast path for the most common key, a short ASCII string without escapes. Returns null for any other string. */
-  private static byte @Nullable [] plainString(JsonParser parser) throws IOException {
-    if (parser.getTextLength() > JsonLimits.SHORT_TEXT) {
+  private static byte @Nullable [] plainString(JsonParser parser) {
+    if (parser.getStringLength() > JsonLimits.SHORT_TEXT) {
       return null;
     }
-    char[] text = parser.getTextCharacters();
-    int from = parser.getTextOffset();
-    byte[] key = new byte[parser.getTextLength() + 2];
+    char[] text = parser.getStringCharacters();
+    int from = parser.getStringOffset();
+    byte[] key = new byte[parser.getStringLength() + 2];
     key[0] = '"';
     for (int i = 1; i < key.length - 1; i++) {
       char c = text[from + i - 1];
@@ -111,7 +112,7 @@ public final class JsonKey {
    * Reads a value into a tree: bytes for a scalar, a list for an array, and a map sorted by the names' bytes for an
    * object. The tree is needed because members can be sorted only when all of them are known.
    */
-  private static Object tree(JsonParser parser) throws IOException {
+  private static Object tree(JsonParser parser) {
     if (parser.currentToken() == JsonToken.START_ARRAY) {
       List<Object> elements = new ArrayList<>();
       while (parser.nextToken() != JsonToken.END_ARRAY) {
@@ -167,12 +168,12 @@ public final class JsonKey {
     }
   }
 
-  private static void scalar(JsonParser parser, ByteArrayOutputStream out) throws IOException {
+  private static void scalar(JsonParser parser, ByteArrayOutputStream out) {
     switch (parser.currentToken()) {
-      case VALUE_STRING -> string(parser.getText(), out);
+      case VALUE_STRING -> string(parser.getString(), out);
       case VALUE_NUMBER_INT, VALUE_NUMBER_FLOAT -> out
-          .writeBytes(JsonNumbers.canonical(parser.getText()).getBytes(StandardCharsets.US_ASCII));
-      default -> out.writeBytes(parser.getText().getBytes(StandardCharsets.US_ASCII));
+          .writeBytes(JsonNumbers.canonical(parser.getString()).getBytes(StandardCharsets.US_ASCII));
+      default -> out.writeBytes(parser.getString().getBytes(StandardCharsets.US_ASCII));
     }
   }
 

@@ -1,8 +1,7 @@
 package io.ottla.formats.json;
 
-import com.fasterxml.jackson.core.JsonFactory;
-import com.fasterxml.jackson.core.StreamReadConstraints;
-import com.fasterxml.jackson.core.StreamReadFeature;
+import tools.jackson.core.StreamReadFeature;
+import tools.jackson.core.json.JsonFactory;
 
 /**
  * The limits for JSON in a key or value, shared by the REST API and the CLI. They are far above typical input. The
@@ -24,10 +23,9 @@ public final class JsonLimits {
 
   /** Returns a factory of UTF-8 parsers that enforce the limits on a value nested {@code envelope} levels deep. */
   public static JsonFactory parsers(int envelope) {
-    return JsonFactory.builder()
-        .streamReadConstraints(StreamReadConstraints.builder().maxNestingDepth(MAX_DEPTH + envelope)
-            .maxNumberLength(MAX_NUMBER_LENGTH).maxNameLength(MAX_NAME_LENGTH).maxStringLength(Integer.MAX_VALUE)
-            .build())
+    return JsonDefaults.factory()
+        .streamReadConstraints(
+            JsonDefaults.readLimits().maxNestingDepth(MAX_DEPTH + envelope).maxStringLength(Integer.MAX_VALUE).build())
         .enable(StreamReadFeature.STRICT_DUPLICATE_DETECTION).disable(JsonFactory.Feature.CHARSET_DETECTION).build();
   }
 }

@@ -1,10 +1,11 @@
 package io.ottla.formats.json;
 
-import com.fasterxml.jackson.core.JsonFactory;
-import com.fasterxml.jackson.core.JsonParser;
 import io.ottla.formats.text.ByteScan;
 import io.ottla.formats.text.Utf8;
-import java.io.IOException;
+import tools.jackson.core.JacksonException;
+import tools.jackson.core.JsonParser;
+import tools.jackson.core.ObjectReadContext;
+import tools.jackson.core.json.JsonFactory;
 
 /** The lossless representation in which a stored key or value is displayed: as JSON, as text or as Base64. */
 public enum StoredAs {
@@ -72,12 +73,12 @@ public enum StoredAs {
   }
 
   private static boolean parses(byte[] stored, int from, int to) {
-    try (JsonParser parser = PARSERS.createParser(stored, from, to - from)) {
+    try (JsonParser parser = PARSERS.createParser(ObjectReadContext.empty(), stored, from, to - from)) {
       parser.nextToken();
       parser.skipChildren();
       parser.finishToken();
       return parser.nextToken() == null;
-    } catch (IOException | IllegalStateException e) {
+    } catch (JacksonException | IllegalStateException e) {
       // The bytes are not JSON, or have more hash collisions between names than the parser tolerates.
       return false;
     }

@@ -5,13 +5,6 @@ import static java.nio.charset.StandardCharsets.UTF_16;
 import static java.nio.charset.StandardCharsets.UTF_32;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
-import com.fasterxml.jackson.core.ErrorReportConfiguration;
-import com.fasterxml.jackson.core.StreamReadConstraints;
-import com.fasterxml.jackson.core.StreamWriteConstraints;
-import com.fasterxml.jackson.core.io.ContentReference;
-import com.fasterxml.jackson.core.io.IOContext;
-import com.fasterxml.jackson.core.json.ByteSourceJsonBootstrapper;
-import com.fasterxml.jackson.core.util.BufferRecycler;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.io.InputStream;
@@ -24,6 +17,15 @@ import java.util.stream.Stream;
 import org.apache.commons.io.ByteOrderMark;
 import org.apache.commons.io.input.BOMInputStream;
 import org.jspecify.annotations.Nullable;
+import tools.jackson.core.ErrorReportConfiguration;
+import tools.jackson.core.JacksonException;
+import tools.jackson.core.JsonEncoding;
+import tools.jackson.core.StreamReadConstraints;
+import tools.jackson.core.StreamWriteConstraints;
+import tools.jackson.core.io.ContentReference;
+import tools.jackson.core.io.IOContext;
+import tools.jackson.core.json.ByteSourceJsonBootstrapper;
+import tools.jackson.core.util.BufferRecycler;
 
 /**
  * Converts text to UTF-8 from the charset of its byte order mark or from a declared charset; the default is UTF-8. The
@@ -57,10 +59,10 @@ public record TextDecoder(Charset charset, int markLength) {
     if (!decoder.isPlain() || ByteScan.zero(head, 0, firstCharacter) == firstCharacter)
       return decoder;
     try (IOContext context = new IOContext(StreamReadConstraints.defaults(), StreamWriteConstraints.defaults(),
-        ErrorReportConfiguration.defaults(), new BufferRecycler(), ContentReference.unknown(), false)) {
+        ErrorReportConfiguration.defaults(), new BufferRecycler(), ContentReference.unknown(), false, JsonEncoding.UTF8)) {
       String name = new ByteSourceJsonBootstrapper(context, head, 0, head.length).detectEncoding().getJavaName();
       return new TextDecoder(Charset.forName(name), 0);
-    } catch (IOException e) {
+    } catch (JacksonException e) {
       return decoder; // The zero bytes fit no charset, and the JSON parser reports them.
     }
   }

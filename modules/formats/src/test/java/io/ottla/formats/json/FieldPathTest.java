@@ -3,11 +3,10 @@ package io.ottla.formats.json;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import com.fasterxml.jackson.core.JsonFactory;
-import com.fasterxml.jackson.core.JsonParser;
 import java.io.IOException;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import tools.jackson.core.JsonParser;
 
 class FieldPathTest {
   @ParameterizedTest
@@ -25,7 +24,7 @@ class FieldPathTest {
       ab    | {'a':{'':1}}                | no field
       """)
   void aDotSeparatesNamesOrIsPartOfAName(String path, String value, String expected) throws IOException {
-    try (JsonParser json = new JsonFactory().createParser(value.replace('\'', '"').getBytes(UTF_8))) {
+    try (JsonParser json = JsonDefaults.factory().build().createParser(value.replace('\'', '"').getBytes(UTF_8))) {
       json.nextToken();
       FieldPath.Match match = new FieldPath(path).find(json, JsonKey::read);
 

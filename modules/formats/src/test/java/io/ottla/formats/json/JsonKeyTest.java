@@ -4,9 +4,6 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import com.fasterxml.jackson.core.JsonFactory;
-import com.fasterxml.jackson.core.JsonParser;
-import com.fasterxml.jackson.core.JsonToken;
 import java.io.IOException;
 import java.math.BigDecimal;
 import java.math.BigInteger;
@@ -19,6 +16,8 @@ import java.util.Random;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import tools.jackson.core.JsonParser;
+import tools.jackson.core.JsonToken;
 
 @SuppressWarnings({"RefactorSwitch", "LoopOverCharArray", "OperatorPrecedence"})
 class JsonKeyTest {
@@ -156,7 +155,7 @@ class JsonKeyTest {
   }
 
   private static Object parse(String json) throws IOException {
-    try (JsonParser parser = new JsonFactory().createParser(json)) {
+    try (JsonParser parser = JsonDefaults.factory().build().createParser(json)) {
       parser.nextToken();
       return read(parser);
     }
@@ -180,7 +179,7 @@ class JsonKeyTest {
         }
         yield members;
       }
-      case VALUE_STRING -> parser.getText();
+      case VALUE_STRING -> parser.getString();
       case VALUE_TRUE, VALUE_FALSE -> parser.getBooleanValue();
       default -> normal(parser.getDecimalValue());
     };

@@ -3,8 +3,6 @@ package io.ottla.formats.json;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import com.fasterxml.jackson.core.JsonFactory;
-import com.fasterxml.jackson.core.JsonParser;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
@@ -12,10 +10,13 @@ import java.util.Random;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
+import tools.jackson.core.JsonParser;
+import tools.jackson.core.ObjectReadContext;
+import tools.jackson.core.json.JsonFactory;
 
 /** The parser is the measure: what it takes is JSON, and nothing else is. */
 class JsonSyntaxTest {
-  private static final JsonFactory PARSERS = JsonFactory.builder()
+  private static final JsonFactory PARSERS = JsonDefaults.factory()
       .disable(JsonFactory.Feature.CHARSET_DETECTION).build();
   private static final String[] PIECES = {"{", "}", "[", "]", ",", ":", "\"", "\\", "\"a\"", "\"\\u00e9\"", "\"\\n\"",
       "\"\u00e9\"", "\"\\x\"", "\"\t\"", "0", "-", "1", "12", "01", "1.5", "1.", ".5", "e", "E+3", "1e-7", "true",
@@ -23,7 +24,7 @@ class JsonSyntaxTest {
       "null", "nul", " ", "\n", "\u000b", "{\"a\":1}", "[1,2]", "{\"a\":", "\"b\":[", "NaN", "/", "'a'", "\u007f"};
 
   private static boolean parses(byte[] json) {
-    try (JsonParser parser = PARSERS.createParser(json)) {
+    try (JsonParser parser = PARSERS.createParser(ObjectReadContext.empty(), json)) {
       if (parser.nextToken() == null) {
         return false;
       }

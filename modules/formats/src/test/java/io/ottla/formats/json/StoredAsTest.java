@@ -2,8 +2,6 @@ package io.ottla.formats.json;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import com.fasterxml.jackson.core.JsonFactory;
-import com.fasterxml.jackson.core.JsonParser;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.util.EnumMap;
@@ -14,6 +12,9 @@ import java.util.StringJoiner;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
+import tools.jackson.core.JsonParser;
+import tools.jackson.core.ObjectReadContext;
+import tools.jackson.core.json.JsonFactory;
 
 class StoredAsTest {
   private static final JsonFactory PARSERS = JsonLimits.parsers(0);
@@ -77,7 +78,7 @@ class StoredAsTest {
   private static StoredAs compareWithParser(String text) {
     byte[] stored = text.getBytes(StandardCharsets.UTF_8);
     StoredAs expected = StoredAs.JSON;
-    try (JsonParser parser = PARSERS.createParser(stored)) {
+    try (JsonParser parser = PARSERS.createParser(ObjectReadContext.empty(), stored)) {
       parser.nextToken();
       parser.skipChildren();
     } catch (IOException e) {

@@ -4,15 +4,6 @@ import com.fasterxml.jackson.annotation.JsonIgnoreProperties;
 import com.fasterxml.jackson.annotation.JsonInclude;
 import com.fasterxml.jackson.annotation.JsonSubTypes;
 import com.fasterxml.jackson.annotation.JsonTypeInfo;
-import com.fasterxml.jackson.core.JsonGenerator;
-import com.fasterxml.jackson.databind.JavaType;
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.JsonSerializable;
-import com.fasterxml.jackson.databind.ObjectMapper;
-import com.fasterxml.jackson.databind.SerializerProvider;
-import com.fasterxml.jackson.databind.jsontype.TypeSerializer;
-import com.fasterxml.jackson.databind.node.POJONode;
-import com.fasterxml.jackson.databind.type.TypeFactory;
 import io.ottla.broker.group.GroupCall.AwaitAssignment;
 import io.ottla.broker.group.GroupCall.AwaitChange;
 import io.ottla.broker.group.GroupCall.BeginPoll;
@@ -48,6 +39,15 @@ import java.io.UncheckedIOException;
 import java.util.List;
 import java.util.TreeSet;
 import java.util.UUID;
+import tools.jackson.core.JsonGenerator;
+import tools.jackson.databind.JacksonSerializable;
+import tools.jackson.databind.JavaType;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.ObjectMapper;
+import tools.jackson.databind.SerializationContext;
+import tools.jackson.databind.jsontype.TypeSerializer;
+import tools.jackson.databind.node.POJONode;
+import tools.jackson.databind.type.TypeFactory;
 
 /** The JSON codec for coordinator requests and responses between brokers. Unknown fields are ignored. Thread-safe. */
 public final class GroupCallJson {
@@ -103,14 +103,14 @@ public final class GroupCallJson {
       throw new UncheckedIOException(e);
     }
     memory.add(COPIES * bytes[0]);
-    return new POJONode(new JsonSerializable.Base() {
+    return new POJONode(new JacksonSerializable.Base() {
       @Override
-      public void serialize(JsonGenerator json, SerializerProvider provider) throws IOException {
+      public void serialize(JsonGenerator json, SerializationContext provider) throws IOException {
         MAPPER.writeValue(json, response);
       }
 
       @Override
-      public void serializeWithType(JsonGenerator json, SerializerProvider provider, TypeSerializer types)
+      public void serializeWithType(JsonGenerator json, SerializationContext provider, TypeSerializer types)
           throws IOException {
         serialize(json, provider);
       }

@@ -3,8 +3,6 @@ package io.ottla.broker.group;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.ObjectMapper;
 import io.ottla.broker.coordinator.core.Producer;
 import io.ottla.broker.group.core.Assignment;
 import io.ottla.broker.group.core.Assignment.Part;
@@ -22,6 +20,7 @@ import io.ottla.common.id.TopicIdPartition;
 import io.ottla.common.memory.HeldMemory;
 import io.ottla.common.memory.MemoryBudget;
 import io.ottla.common.memory.MemoryUse;
+import io.ottla.formats.json.JsonDefaults;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
@@ -31,10 +30,12 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.ObjectMapper;
 
 /** The JSON of coordinator requests and responses, which brokers of different versions exchange. */
 class GroupCallJsonTest {
-  private static final ObjectMapper MAPPER = new ObjectMapper();
+  private static final ObjectMapper MAPPER = JsonDefaults.mapper().build();
   private static final TopicPartition ORDERS = new TopicPartition("orders", 1);
   private static final TopicIdPartition ID = new TopicIdPartition(new UUID(1, 2), 1);
   private static final Position AT = new Position(7, 3);

@@ -1,7 +1,5 @@
 package io.ottla.broker.schema;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.node.TextNode;
 import com.networknt.schema.ExecutionContext;
 import com.networknt.schema.Schema;
 import com.networknt.schema.SchemaLocation;
@@ -16,6 +14,8 @@ import java.util.Map;
 import java.util.Set;
 import java.util.function.IntPredicate;
 import org.jspecify.annotations.Nullable;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.node.StringNode;
 
 /**
  * Replacements for the keywords whose work cannot be bounded from outside the library: those that compare whole values,
@@ -75,8 +75,8 @@ final class BoundedKeywords {
   }
 
   static Rule pattern(JsonNode argument, SchemaPattern pattern) {
-    return rule("must match the pattern " + Violation.shorten(argument.asText(), 200),
-        (value, _) -> !value.isTextual() || pattern.matches(value.textValue()));
+    return rule("must match the pattern " + Violation.shorten(argument.asString(), 200),
+        (value, _) -> !value.isString() || pattern.matches(value.stringValue(null)));
   }
 
   static Rule propertyNames(Schema names) {
@@ -85,7 +85,7 @@ final class BoundedKeywords {
       for (Map.Entry<String, JsonNode> member : value.properties()) {
         evaluation.setErrors(new ArrayList<>());
         NodePath path = location.append(member.getKey());
-        names.validate(evaluation, TextNode.valueOf(member.getKey()), root, path);
+        names.validate(evaluation, StringNode.valueOf(member.getKey()), root, path);
         boolean valid = evaluation.getErrors().isEmpty();
         evaluation.setErrors(errors);
         if (!valid) {
@@ -107,7 +107,7 @@ final class BoundedKeywords {
     Set<String> texts = new HashSet<>();
     allowed.forEach(one -> texts.add(JsonValues.canonical(one, compilation)));
     boolean hasContainer = texts.stream().anyMatch(text -> text.startsWith("{") || text.startsWith("["));
-    return rule(message, (value, budget) -> (hasContainer || !value.isContainerNode())
+    return rule(message, (value, budget) -> (hasContainer || !value.isContainer())
         && texts.contains(JsonValues.canonical(value, budget)));
   }
 

@@ -1,7 +1,5 @@
 package io.ottla.broker.schema;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.node.JsonNodeType;
 import com.networknt.schema.path.NodePath;
 import java.util.BitSet;
 import java.util.Comparator;
@@ -12,6 +10,8 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.stream.Collectors;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.node.JsonNodeType;
 
 /**
  * Selects the branches of a union that a value can match, by the value's type and its tags. A tag is a position at

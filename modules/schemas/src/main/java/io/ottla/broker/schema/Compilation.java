@@ -1,7 +1,5 @@
 package io.ottla.broker.schema;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.node.IntNode;
 import com.networknt.schema.Schema;
 import com.networknt.schema.SchemaContext;
 import com.networknt.schema.SchemaLocation;
@@ -22,6 +20,8 @@ import java.util.Map;
 import java.util.Set;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.node.IntNode;
 
 /**
  * The compilation of one schema with the library. It decorates every keyword, so that both the compilation and each
@@ -64,7 +64,7 @@ final class Compilation {
 
   /** Returns the URI of the meta-schema that a document declares. */
   String dialectOf(JsonNode document) {
-    return standard(registry.getDialect(document.path("$schema").asText(DialectId.DRAFT_2020_12)).getId()).getId();
+    return standard(registry.getDialect(document.path("$schema").asString(DialectId.DRAFT_2020_12)).getId()).getId();
   }
 
   CompiledSchema compile(JsonNode document, long documentBytes) {
@@ -159,7 +159,7 @@ final class Compilation {
       String name = getValue();
       int length = location.toString().length();
       if (length > MAX_LOCATION_LENGTH || (hasUri(name)
-          && argument.asText().length() > MAX_LOCATION_LENGTH)) {
+          && argument.asString().length() > MAX_LOCATION_LENGTH)) {
         throw new UnusableInputException("the URI of a subschema has more than " + MAX_LOCATION_LENGTH + " characters");
       }
       grow(name.equals("enum") || name.equals("const") ? NODE_BYTES + 16L * argument.toString().length()
@@ -195,7 +195,7 @@ final class Compilation {
         return union;
       }
       BoundedKeywords.Rule rule = switch (name) {
-        case "pattern" -> BoundedKeywords.pattern(argument, pattern(argument.asText()));
+        case "pattern" -> BoundedKeywords.pattern(argument, pattern(argument.asString()));
         case "propertyNames" -> BoundedKeywords.propertyNames(context.newSchema(location, argument, parent));
         default -> BoundedKeywords.of(name, argument, parent.getSchemaNode(), budget);
       };

@@ -2,9 +2,6 @@ package io.ottla.broker.schema;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.node.NullNode;
-import com.fasterxml.jackson.databind.node.ObjectNode;
 import com.networknt.schema.Schema;
 import com.networknt.schema.SchemaException;
 import io.ottla.broker.schema.Evaluation.Nullability;
@@ -20,6 +17,9 @@ import java.util.Map;
 import java.util.concurrent.locks.Lock;
 import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.Supplier;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.node.NullNode;
+import tools.jackson.databind.node.ObjectNode;
 
 /** A JSON Schema that is ready to validate values. Thread-safe. */
 public final class CompiledSchema {
@@ -168,7 +168,7 @@ public final class CompiledSchema {
   private static JsonNode eventData(JsonNode event, Budget budget) {
     // Without this check, the header alone would exempt any other object from validation.
     for (String name : EVENT_ATTRIBUTES) {
-      if (!event.path(name).isTextual()) {
+      if (!event.path(name).isString()) {
         throw new UnusableInputException(
             "its content-type is " + STRUCTURED_EVENT + ", but it lacks the string attribute " + name);
       }
@@ -180,7 +180,7 @@ public final class CompiledSchema {
       return event.has("data") ? event.get("data") : NullNode.getInstance();
     }
     try {
-      return JsonValues.parse(ByteBuffer.wrap(Base64.getDecoder().decode(event.get("data_base64").asText())), budget);
+      return JsonValues.parse(ByteBuffer.wrap(Base64.getDecoder().decode(event.get("data_base64").asString())), budget);
     } catch (IllegalArgumentException e) {
       throw new UnusableInputException("data_base64 is not base64");
     }

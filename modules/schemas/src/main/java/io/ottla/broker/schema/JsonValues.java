@@ -2,27 +2,27 @@ package io.ottla.broker.schema;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
-import com.fasterxml.jackson.core.JsonFactory;
-import com.fasterxml.jackson.core.JsonLocation;
-import com.fasterxml.jackson.core.JsonParser;
-import com.fasterxml.jackson.core.JsonProcessingException;
-import com.fasterxml.jackson.core.exc.StreamConstraintsException;
-import com.fasterxml.jackson.databind.DeserializationFeature;
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.ObjectReader;
-import com.fasterxml.jackson.databind.exc.MismatchedInputException;
-import com.fasterxml.jackson.databind.json.JsonMapper;
+import io.ottla.formats.json.JsonDefaults;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.CharBuffer;
 import java.nio.charset.CharacterCodingException;
 import java.util.Map;
+import tools.jackson.core.JacksonException;
+import tools.jackson.core.JsonParser;
+import tools.jackson.core.TokenStreamLocation;
+import tools.jackson.core.exc.StreamConstraintsException;
+import tools.jackson.core.json.JsonFactory;
+import tools.jackson.databind.DeserializationFeature;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.ObjectReader;
+import tools.jackson.databind.exc.MismatchedInputException;
 
 /** Parses and compares JSON values within a {@link Budget}. Numbers keep their exact decimal value. */
 final class JsonValues {
   /** Duplicate names are rejected, because a consumer might read the member that was not validated. */
-  private static final ObjectReader READER = JsonMapper
-      .builder(JsonFactory.builder().disable(JsonFactory.Feature.CANONICALIZE_FIELD_NAMES).build())
+  private static final ObjectReader READER = JsonDefaults
+      .mapper(JsonDefaults.factory().disable(JsonFactory.Feature.CANONICALIZE_PROPERTY_NAMES).build())
       .enable(DeserializationFeature.USE_BIG_DECIMAL_FOR_FLOATS, DeserializationFeature.FAIL_ON_READING_DUP_TREE_KEY)
       .build().readerFor(JsonNode.class);
   /** The heap bytes for each input byte: the decoded input, and the strings of the tree. */
@@ -64,7 +64,7 @@ final class JsonValues {
   }
 
   private static String position(IOException failure) {
-    JsonLocation at = failure instanceof JsonProcessingException json ? json.getLocation() : null;
+    TokenStreamLocation at = failure instanceof JacksonException json ? json.getLocation() : null;
     return at == null ? "" : " at line " + at.getLineNr() + ", column " + at.getColumnNr();
   }
 
@@ -115,8 +115,8 @@ final class JsonValues {
         append(element, text, budget);
       }
       text.append(']');
-    } else if (value.isTextual()) {
-      appendString(value.textValue(), text, budget);
+    } else if (value.isString()) {
+      appendString(value.stringValue(null), text, budget);
     } else {
       text.append(canonicalScalar(value));
     }
@@ -124,10 +124,10 @@ final class JsonValues {
 
   /** Returns the {@link #canonical} text of a value that is not an object or an array. */
   static String canonicalScalar(JsonNode value) {
-    if (value.isTextual()) {
-      return canonicalString(value.textValue());
+    if (value.isString()) {
+      return canonicalString(value.stringValue(null));
     }
-    return (value.isNumber() ? value.decimalValue().stripTrailingZeros().toString() : value.asText()) + ',';
+    return (value.isNumber() ? value.decimalValue().stripTrailingZeros().toString() : value.asString()) + ',';
   }
 
   private static String canonicalString(String string) {

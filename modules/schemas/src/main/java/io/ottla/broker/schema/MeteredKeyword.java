@@ -1,10 +1,10 @@
 package io.ottla.broker.schema;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import com.networknt.schema.ExecutionContext;
 import com.networknt.schema.SchemaLocation;
 import com.networknt.schema.keyword.KeywordValidator;
 import com.networknt.schema.path.NodePath;
+import tools.jackson.databind.JsonNode;
 
 /** A decorator that charges the work of a keyword to the {@link Budget}. Subschemas charge their own work. */
 final class MeteredKeyword implements KeywordValidator {
@@ -52,7 +52,7 @@ final class MeteredKeyword implements KeywordValidator {
     Evaluation evaluation = (Evaluation) context;
     long steps = fixedSteps + (value.isNumber() ? JsonValues.numberSteps(value) : 0) + switch (work) {
       case CONSTANT -> 0;
-      case CHARACTERS -> value.isTextual() ? value.textValue().length() / 32 : 0;
+      case CHARACTERS -> value.isString() ? value.stringValue(null).length() / 32 : 0;
       case CHILDREN, ANNOTATIONS -> value.size();
       case DYNAMIC_SCOPE -> 2 * evaluation.depth();
     };

@@ -1,7 +1,5 @@
 package io.ottla.broker.schema;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.networknt.schema.Schema;
 import com.networknt.schema.SchemaContext;
 import com.networknt.schema.SchemaException;
@@ -14,6 +12,8 @@ import java.util.IdentityHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Queue;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.node.JsonNodeFactory;
 
 /**
  * The directed graph of the subschemas that apply to the same value as their parent. A cycle in this graph would
@@ -36,7 +36,7 @@ final class ReferenceGraph {
       case "if" -> List.of(argument, from.path("then"), from.path("else")).forEach(to -> link(from, to));
       case "$dynamicAnchor", "$recursiveAnchor" -> link(anchor(argument), from);
       case "$ref", "$dynamicRef", "$recursiveRef" -> unresolved
-          .add(new Reference(keyword, from, argument.asText(), new RefValidator(location, argument, parent, context)));
+          .add(new Reference(keyword, from, argument.asString(), new RefValidator(location, argument, parent, context)));
       default -> {
         // The other keywords apply their subschemas to parts of the value.
       }
@@ -54,7 +54,7 @@ final class ReferenceGraph {
       } else if (reference.keyword().equals("$recursiveRef") && target.path("$recursiveAnchor").asBoolean()) {
         link(reference.from(), anchor(target.path("$recursiveAnchor")));
       } else if (reference.keyword().equals("$dynamicRef") && target.has("$dynamicAnchor")
-          && reference.uri().endsWith("#" + target.path("$dynamicAnchor").asText())) {
+          && reference.uri().endsWith("#" + target.path("$dynamicAnchor").asString())) {
         link(reference.from(), anchor(target.path("$dynamicAnchor")));
       }
     }

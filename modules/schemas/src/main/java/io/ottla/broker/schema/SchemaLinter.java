@@ -1,11 +1,11 @@
 package io.ottla.broker.schema;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import io.ottla.common.text.NearestName;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
+import tools.jackson.databind.JsonNode;
 
 /** A linter for the mistakes that leave a schema valid but ineffective. Each instance serves one compilation. */
 final class SchemaLinter {

@@ -1,12 +1,12 @@
 package io.ottla.broker.schema;
 
-import com.fasterxml.jackson.databind.node.JsonNodeType;
 import java.util.EnumSet;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import tools.jackson.databind.node.JsonNodeType;
 
 /**
  * Conditions that every value of a subschema meets, and that are cheap to test. A value that meets them can still be

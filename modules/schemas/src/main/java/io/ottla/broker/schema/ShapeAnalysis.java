@@ -1,8 +1,5 @@
 package io.ottla.broker.schema;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.node.JsonNodeType;
-import com.fasterxml.jackson.databind.node.NullNode;
 import java.util.ArrayList;
 import java.util.EnumSet;
 import java.util.IdentityHashMap;
@@ -12,6 +9,9 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.stream.Stream;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.node.JsonNodeType;
+import tools.jackson.databind.node.NullNode;
 
 /**
  * A static analysis that derives the {@link Shape} of subschemas. At any of its limits it yields a shape with fewer
@@ -98,14 +98,14 @@ final class ShapeAnalysis {
 
   private static Shape required(JsonNode names) {
     Set<String> required = new LinkedHashSet<>();
-    names.forEach(name -> required.add(name.asText()));
+    names.forEach(name -> required.add(name.asString()));
     return new Shape(Shape.ANY.types(), required, Map.of());
   }
 
   private Shape constants(Iterable<JsonNode> allowed) {
     Map<String, String> scalars = new LinkedHashMap<>();
     for (JsonNode value : allowed) {
-      if (!value.isContainerNode()) {
+      if (!value.isContainer()) {
         scalars.put(JsonValues.canonicalScalar(value), BoundedKeywords.quote(value));
       }
     }
@@ -129,7 +129,7 @@ final class ShapeAnalysis {
   private static Set<JsonNodeType> types(JsonNode argument) {
     Set<JsonNodeType> types = EnumSet.noneOf(JsonNodeType.class);
     for (JsonNode name : argument.isArray() ? argument : List.of(argument)) {
-      switch (name.asText()) {
+      switch (name.asString()) {
         case "object" -> types.add(JsonNodeType.OBJECT);
         case "array" -> types.add(JsonNodeType.ARRAY);
         case "string" -> types.add(JsonNodeType.STRING);

@@ -4,7 +4,6 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import com.fasterxml.jackson.databind.node.TextNode;
 import io.ottla.common.memory.HeldMemory;
 import java.util.List;
 import java.util.Random;
@@ -15,15 +14,16 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
+import tools.jackson.databind.node.StringNode;
 
 class SchemaPatternTest {
   private static boolean matches(CompiledSchema schema, String text) {
-    return schema.violations(UTF_8.encode(TextNode.valueOf(text).toString()), List.of(),
+    return schema.violations(UTF_8.encode(StringNode.valueOf(text).toString()), List.of(),
         new Budget(HeldMemory.unlimited())).isEmpty();
   }
 
   private static CompiledSchema schema(String pattern) {
-    return CompiledSchema.of("{\"pattern\":" + TextNode.valueOf(pattern) + "}");
+    return CompiledSchema.of("{\"pattern\":" + StringNode.valueOf(pattern) + "}");
   }
 
   @ParameterizedTest

@@ -1,14 +1,14 @@
 package io.ottla.broker.http.api.checkpoint;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.ObjectMapper;
-import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.ottla.broker.checkpoint.ClusterStateSource;
 import io.ottla.broker.http.api.queue.QueueResources;
 import io.ottla.broker.http.api.registry.RegistryCopyController;
 import io.ottla.broker.queue.AuthorizedQueues;
 import io.ottla.broker.queue.QueueAdmin;
 import io.ottla.broker.registry.RegistryExport;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.ObjectMapper;
+import tools.jackson.databind.node.ObjectNode;
 
 /** Gives checkpoints the JSON that {@code ottla backup} receives from the REST API, so that one restore reads both. */
 public final class RestFormats implements ClusterStateSource.Formats {

@@ -1,6 +1,5 @@
 package io.ottla.broker.http.api.checkpoint;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import io.ottla.broker.checkpoint.CheckpointAdmin;
 import io.ottla.broker.http.api.MediaTypes;
 import io.ottla.broker.http.api.docs.ApiDoc;
@@ -19,6 +18,7 @@ import org.springframework.web.bind.annotation.PostMapping;
 import org.springframework.web.bind.annotation.RequestMapping;
 import org.springframework.web.bind.annotation.ResponseStatus;
 import org.springframework.web.bind.annotation.RestController;
+import tools.jackson.databind.JsonNode;
 
 /** Lists the clusters in the bucket and returns their checkpoints, for {@code ottla restore}. */
 @RestController

@@ -8,8 +8,6 @@ import static io.ottla.broker.http.api.docs.ResponseHeader.NEXT_CURSOR;
 import static io.ottla.broker.http.api.docs.ResponseHeader.RETRY_AFTER;
 import static io.ottla.broker.http.api.docs.ResponseHeader.TOPIC_ID;
 
-import com.fasterxml.jackson.databind.node.JsonNodeFactory;
-import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.ottla.broker.http.api.MediaTypes;
 import io.ottla.broker.http.api.TailType;
 import io.ottla.common.error.ErrorCode;
@@ -27,6 +25,8 @@ import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Locale;
 import java.util.Set;
+import tools.jackson.databind.node.JsonNodeFactory;
+import tools.jackson.databind.node.ObjectNode;
 
 /** The error responses in the OpenAPI document. Each has a description, and the code and message of an example. */
 @SuppressWarnings("ImmutableEnumChecker") // the list of headers is immutable

@@ -1,11 +1,6 @@
 package io.ottla.broker.http.api.docs;
 
-import com.fasterxml.jackson.core.JsonProcessingException;
-import com.fasterxml.jackson.core.json.JsonReadFeature;
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.ObjectMapper;
-import com.fasterxml.jackson.databind.json.JsonMapper;
-import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.ottla.formats.json.JsonDefaults;
 import io.swagger.v3.oas.models.Components;
 import io.swagger.v3.oas.models.Operation;
 import io.swagger.v3.oas.models.media.MediaType;
@@ -17,13 +12,18 @@ import java.util.Optional;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
+import tools.jackson.core.JacksonException;
+import tools.jackson.core.json.JsonReadFeature;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.ObjectMapper;
+import tools.jackson.databind.node.ObjectNode;
 
 /**
  * Rewrites the examples of the annotations for this cluster. Its active brokers replace the ids 101 to 103, and
  * {@link HarmlessExamples} replaces the names.
  */
 record Examples(List<Integer> brokers) {
-  private static final ObjectMapper JSON = JsonMapper.builder().enable(JsonReadFeature.ALLOW_SINGLE_QUOTES).build();
+  private static final ObjectMapper JSON = JsonDefaults.mapper().enable(JsonReadFeature.ALLOW_SINGLE_QUOTES).build();
   private static final Pattern BROKER = Pattern.compile("\\b10([1-3])\\b");
   private static final Pattern BROKERS = Pattern.compile("\\[(\\d+(?:,\\d+)+)]");
   private static final String COLLECTION = "Collection";
@@ -33,7 +33,7 @@ record Examples(List<Integer> brokers) {
     try {
       return JSON.readTree(json.replaceAll("'(self|related)':'/", "'$1':'http://localhost:8081/v3/clusters/c1/")
           .replace("'resource_name':'/", "'resource_name':'crn:///kafka=c1/"));
-    } catch (JsonProcessingException e) {
+    } catch (JacksonException e) {
       throw new IllegalStateException("This example is not valid JSON: " + json, e);
     }
   }
@@ -101,8 +101,8 @@ record Examples(List<Integer> brokers) {
     if (element == null || !isCollection) {
       return element;
     }
-    String self = element.path("metadata").path("self").asText();
-    ObjectNode collection = JSON.createObjectNode().put("kind", element.path("kind").asText() + "List");
+    String self = element.path("metadata").path("self").asString();
+    ObjectNode collection = JSON.createObjectNode().put("kind", element.path("kind").asString() + "List");
     collection.putObject("metadata").put("self", self.substring(0, self.lastIndexOf('/'))).putNull("next");
     collection.putArray("data").add(element);
     return collection;

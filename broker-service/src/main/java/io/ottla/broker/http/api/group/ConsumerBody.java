@@ -1,7 +1,5 @@
 package io.ottla.broker.http.api.group;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.ObjectMapper;
 import io.ottla.broker.group.core.OffsetCommit;
 import io.ottla.broker.group.core.Position;
 import io.ottla.broker.group.core.Subscription;
@@ -13,6 +11,7 @@ import io.ottla.broker.http.api.MediaTypes;
 import io.ottla.broker.http.api.UnknownNames;
 import io.ottla.common.error.ErrorCode;
 import io.ottla.formats.Timestamps;
+import io.ottla.formats.json.JsonDefaults;
 import jakarta.servlet.http.HttpServletRequest;
 import java.io.IOException;
 import java.util.ArrayList;
@@ -25,13 +24,15 @@ import java.util.TreeSet;
 import java.util.UUID;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.ObjectMapper;
 
 /**
  * The body of a consumer request. The clients of different REST proxies send different forms, and all forms that do not
  * contradict each other are accepted.
  */
 public final class ConsumerBody {
-  private static final ObjectMapper MAPPER = new ObjectMapper();
+  private static final ObjectMapper MAPPER = JsonDefaults.mapper().build();
   private static final String PARTITIONS = "partitions";
   private static final String OFFSETS = "offsets";
   static final String COMMIT_EXAMPLE = "{\"offsets\":[{\"topic\":\"orders\",\"partition\":0,\"offset\":7}]}";
@@ -89,8 +90,8 @@ public final class ConsumerBody {
     if (json.hasNonNull("topics") && json.hasNonNull("topic_pattern")) {
       throw ErrorCode.ILLEGAL_GROUP_STATE.exception("'topics' and 'topic_pattern' are mutually exclusive.");
     }
-    if (pattern.isTextual()) {
-      return new Subscription.Pattern(pattern.asText());
+    if (pattern.isString()) {
+      return new Subscription.Pattern(pattern.asString());
     }
     if (!topics.isArray()) {
       throw ErrorCode.INCOMPLETE_REQUEST.exception("A subscription needs 'topics', a list of names, or "
@@ -98,10 +99,10 @@ public final class ConsumerBody {
     }
     SortedSet<String> names = new TreeSet<>();
     for (JsonNode topic : topics) {
-      if (!topic.isTextual()) {
+      if (!topic.isString()) {
         throw ErrorCode.INCOMPLETE_REQUEST.exception("'topics' must be a list of names.");
       }
-      names.add(topic.asText());
+      names.add(topic.asString());
     }
     return new Subscription.Names(names);
   }
@@ -136,10 +137,10 @@ public final class ConsumerBody {
 
   private static TopicPartition partition(JsonNode entry) {
     JsonNode topic = entry.path("topic");
-    if (!topic.isTextual()) {
+    if (!topic.isString()) {
       throw ErrorCode.INCOMPLETE_REQUEST.exception("'topic' is missing or not a string.");
     }
-    return new TopicPartition(topic.asText(), Math.toIntExact(wholeNumber(entry, "partition", Integer.MAX_VALUE)));
+    return new TopicPartition(topic.asString(), Math.toIntExact(wholeNumber(entry, "partition", Integer.MAX_VALUE)));
   }
 
   private static long wholeNumber(JsonNode entry, String field, long max) {
@@ -159,7 +160,7 @@ public final class ConsumerBody {
   }
 
   private List<JsonNode> commitList() {
-    json.fieldNames().forEachRemaining(field -> {
+    json.propertyNames().forEach(field -> {
       if (!field.equals(OFFSETS) && !field.equals(PARTITIONS)) {
         throw UnknownNames.rejected(field, List.of(), "A commit has the form " + COMMIT_EXAMPLE + ".");
       }
@@ -177,7 +178,7 @@ public final class ConsumerBody {
    * allowed, because clients commit by sending back the records that they polled.
    */
   private static void rejectMisspellings(JsonNode entry) {
-    entry.fieldNames().forEachRemaining(field -> {
+    entry.propertyNames().forEach(field -> {
       if (!COMMIT_FIELDS.contains(field) && UnknownNames.misspellingOf(field, COMMIT_FIELDS).isPresent()) {
         throw UnknownNames.rejected(field, COMMIT_FIELDS, "");
       }
@@ -199,13 +200,13 @@ public final class ConsumerBody {
     long next = entry.has("next_offset")
         ? wholeNumber(entry, "next_offset", Long.MAX_VALUE)
         : wholeNumber(entry, "offset", Long.MAX_VALUE - 1) + (ofLastRecord ? 1 : 0);
-    return new OffsetCommit(partition(entry), new Position(next, -1), entry.path("metadata").asText(""), false,
+    return new OffsetCommit(partition(entry), new Position(next, -1), entry.path("metadata").asString(""), false,
         expectedOffset(entry), topicId(entry));
   }
 
   private static @Nullable UUID topicId(JsonNode entry) {
     try {
-      return entry.hasNonNull("topic_id") ? UUID.fromString(entry.path("topic_id").asText()) : null;
+      return entry.hasNonNull("topic_id") ? UUID.fromString(entry.path("topic_id").asString()) : null;
     } catch (IllegalArgumentException e) {
       throw ErrorCode.INCOMPLETE_REQUEST.exception("'topic_id' must be a UUID, as in the Topic-Id header of a read.");
     }
@@ -235,7 +236,7 @@ public final class ConsumerBody {
     Map<TopicPartition, Long> times = new TreeMap<>();
     for (JsonNode entry : list("timestamps")) {
       try {
-        times.put(partition(entry), Timestamps.parse(entry.path("timestamp").asText()));
+        times.put(partition(entry), Timestamps.parse(entry.path("timestamp").asString()));
       } catch (IllegalArgumentException e) {
         throw ErrorCode.INCOMPLETE_REQUEST.exception("'timestamp': " + e.getMessage() + ".");
       }

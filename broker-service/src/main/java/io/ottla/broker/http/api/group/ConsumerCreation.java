@@ -1,6 +1,5 @@
 package io.ottla.broker.http.api.group;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import io.ottla.broker.admin.ConfigAdmin;
 import io.ottla.broker.group.ConsumerSettings;
 import io.ottla.broker.group.OffsetReset;
@@ -19,6 +18,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.UUID;
 import org.jspecify.annotations.Nullable;
+import tools.jackson.databind.JsonNode;
 
 /**
  * Parses the body of a request that creates a consumer. Clients pass along many Kafka consumer settings, so an unknown
@@ -97,7 +97,7 @@ final class ConsumerCreation {
 
   private void checkNames() {
     List<String> ignored = new ArrayList<>();
-    json.fieldNames().forEachRemaining(field -> {
+    json.propertyNames().forEach(field -> {
       if (SUPPORTED.contains(field) || ALIASES.containsValue(field)) {
         return;
       }
@@ -193,10 +193,10 @@ final class ConsumerCreation {
     if (!isGiven(field)) {
       return null;
     }
-    if (!value(field).isTextual()) {
+    if (!value(field).isString()) {
       throw ErrorCode.MALFORMED_BODY.exception("'" + field + "' must be a string.");
     }
-    return value(field).asText();
+    return value(field).asString();
   }
 
   private int positive(String field, int absent) {
@@ -213,8 +213,8 @@ final class ConsumerCreation {
     }
     JsonNode value = value(field);
     try {
-      if (value.isIntegralNumber() || (value.isTextual() && mayBeText)) {
-        return Integer.parseInt(value.asText().strip());
+      if (value.isIntegralNumber() || (value.isString() && mayBeText)) {
+        return Integer.parseInt(value.asString().strip());
       }
     } catch (NumberFormatException e) {
       // rejected below
@@ -227,8 +227,8 @@ final class ConsumerCreation {
       return absent;
     }
     JsonNode value = value(field);
-    boolean readable = value.isBoolean() || (value.isTextual() && listener.allowsSettingsAsStrings());
-    return switch (readable ? value.asText().toLowerCase(Locale.ROOT) : "") {
+    boolean readable = value.isBoolean() || (value.isString() && listener.allowsSettingsAsStrings());
+    return switch (readable ? value.asString().toLowerCase(Locale.ROOT) : "") {
       case "true" -> true;
       case "false" -> false;
       default -> throw ErrorCode.MALFORMED_BODY.exception("'" + field + "' must be true or false.");

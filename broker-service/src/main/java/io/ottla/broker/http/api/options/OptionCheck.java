@@ -1,6 +1,5 @@
 package io.ottla.broker.http.api.options;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import io.ottla.broker.http.api.Accept;
 import io.ottla.broker.http.api.TailType;
 import io.ottla.common.error.ErrorCode;
@@ -20,6 +19,7 @@ import org.springframework.web.servlet.HandlerInterceptor;
 import org.springframework.web.servlet.HandlerMapping;
 import org.springframework.web.servlet.mvc.method.annotation.RequestMappingHandlerMapping;
 import org.springframework.web.util.UriTemplate;
+import tools.jackson.databind.JsonNode;
 
 /**
  * Finds the query parameters, option headers and bodies that a request's route ignores. A route that deletes or

@@ -1,6 +1,5 @@
 package io.ottla.broker.http.api.options;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import io.ottla.broker.http.api.QueryParameters;
 import io.ottla.broker.http.api.docs.QueryOrBody;
 import jakarta.servlet.http.HttpServletRequest;
@@ -19,6 +18,7 @@ import org.springframework.web.bind.support.WebDataBinderFactory;
 import org.springframework.web.context.request.NativeWebRequest;
 import org.springframework.web.method.support.HandlerMethodArgumentResolver;
 import org.springframework.web.method.support.ModelAndViewContainer;
+import tools.jackson.databind.JsonNode;
 
 /**
  * Gives a {@link QueryOrBody} route that declares no body a request whose query parameters include the body's fields.
@@ -69,7 +69,7 @@ public final class ParametersFromBody implements HandlerMethodArgumentResolver {
           .orElseGet(() -> OptionAdvice.listParameters(route)));
       return null;
     }
-    Object inBody = option.parse(field.asText());
+    Object inBody = option.parse(field.asString());
     String inQuery = QueryParameters.text(request, name);
     if (inBody == null) {
       ignored.add(IgnoredOptions.FIELD, name, option::requirement);

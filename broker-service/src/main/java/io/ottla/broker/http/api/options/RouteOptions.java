@@ -1,6 +1,5 @@
 package io.ottla.broker.http.api.options;
 
-import com.fasterxml.jackson.databind.PropertyNamingStrategies.SnakeCaseStrategy;
 import io.ottla.broker.http.api.docs.ApiDoc;
 import io.ottla.broker.http.api.docs.GuardDocs;
 import io.ottla.broker.http.api.docs.QueryOrBody;
@@ -29,6 +28,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import org.jspecify.annotations.Nullable;
 import org.springframework.web.bind.annotation.RequestBody;
 import org.springframework.web.bind.annotation.RequestParam;
+import tools.jackson.databind.PropertyNamingStrategies.SnakeCaseStrategy;
 
 /**
  * The options of one route, read from the annotations from which the OpenAPI document is generated. A route's

@@ -1,21 +1,22 @@
 package io.ottla.broker.http.api.options;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.ObjectMapper;
 import io.ottla.broker.http.api.BodyReader;
 import io.ottla.broker.http.api.JsonInput;
 import io.ottla.common.error.ErrorCode;
 import io.ottla.common.error.OttlaException;
+import io.ottla.formats.json.JsonDefaults;
 import jakarta.servlet.http.HttpServletRequest;
 import java.io.IOException;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.ObjectMapper;
 
 /** Reads the body of a request whose route declares none. */
 final class SmallBody {
   /** A long poll holds the body's memory while it waits. */
   static final int MAX_BYTES = 1024;
-  private static final ObjectMapper JSON = new ObjectMapper();
+  private static final ObjectMapper JSON = JsonDefaults.mapper().build();
   private static final BodyReader BODIES = new BodyReader(MAX_BYTES);
 
   private SmallBody() {

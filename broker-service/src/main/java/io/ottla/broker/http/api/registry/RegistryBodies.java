@@ -1,11 +1,5 @@
 package io.ottla.broker.http.api.registry;
 
-import com.fasterxml.jackson.databind.DeserializationFeature;
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.ObjectMapper;
-import com.fasterxml.jackson.databind.cfg.JsonNodeFeature;
-import com.fasterxml.jackson.databind.json.JsonMapper;
-import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.ottla.broker.http.api.ApiFilter;
 import io.ottla.broker.http.api.BodyReader;
 import io.ottla.broker.http.api.JsonInput;
@@ -24,6 +18,7 @@ import io.ottla.common.metadata.registry.RegistryMode;
 import io.ottla.common.metadata.registry.SchemaContent;
 import io.ottla.common.metadata.registry.SchemaReference;
 import io.ottla.common.metadata.registry.SchemaType;
+import io.ottla.formats.json.JsonDefaults;
 import jakarta.servlet.http.HttpServletRequest;
 import jakarta.servlet.http.HttpServletResponse;
 import java.io.IOException;
@@ -35,6 +30,11 @@ import java.util.UUID;
 import java.util.function.Consumer;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
+import tools.jackson.databind.DeserializationFeature;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.ObjectMapper;
+import tools.jackson.databind.cfg.JsonNodeFeature;
+import tools.jackson.databind.node.ObjectNode;
 
 /** Reads the request bodies of the registry's routes. A field that is null or empty counts as absent. */
 public final class RegistryBodies {
@@ -54,7 +54,7 @@ public final class RegistryBodies {
       List.of("alias", "compatibilityGroup", "defaultMetadata", "overrideMetadata");
   /** Only the texts of a parsed body stay in memory, and the schema's parser needs the rest of the reservation. */
   private static final int TREE_TO_TEXT_RATIO = 5;
-  private static final ObjectMapper JSON = JsonMapper.builder()
+  private static final ObjectMapper JSON = JsonDefaults.mapper()
       .enable(DeserializationFeature.USE_BIG_DECIMAL_FOR_FLOATS)
       .enable(JsonNodeFeature.WRITE_PROPERTIES_SORTED).build();
 
@@ -79,11 +79,11 @@ public final class RegistryBodies {
     long before = memory.bytes();
     JsonNode body = read(request, ErrorCode.INVALID_REGISTRY_SCHEMA);
     rejectRules(body, "ruleSet");
-    if (!body.path("schema").isTextual() || body.path("schema").asText().isBlank()) {
+    if (!body.path("schema").isString() || body.path("schema").asString().isBlank()) {
       throw invalid("The field 'schema' must be a string that contains the text of the schema.");
     }
     SchemaType type = constant(body, "schemaType", SchemaType.class, ErrorCode.INVALID_REGISTRY_SCHEMA);
-    SchemaContent content = new SchemaContent(type == null ? SchemaType.AVRO : type, body.path("schema").asText(),
+    SchemaContent content = new SchemaContent(type == null ? SchemaType.AVRO : type, body.path("schema").asString(),
         references(body.path("references")), metadata(body.path("metadata")));
     int id = integer(body.path("id"), "The field 'id'", ErrorCode.INVALID_REGISTRY_SCHEMA);
     int version = integer(body.path("version"), "The field 'version'", ErrorCode.INVALID_SUBJECT_VERSION);
@@ -107,12 +107,12 @@ public final class RegistryBodies {
       }
     }
     JsonNode normalize = body.path("normalize");
-    if (!isEmpty(normalize) && !normalize.asText().matches("(?i)true|false")) {
+    if (!isEmpty(normalize) && !normalize.asString().matches("(?i)true|false")) {
       throw invalid.exception("The field 'normalize' must be true or false.");
     }
     String level = isEmpty(body.path("compatibility")) ? "compatibilityLevel" : "compatibility";
     RegistryConfig config = new RegistryConfig(constant(body, level, CompatibilityLevel.class, invalid),
-        isEmpty(normalize) ? null : Boolean.valueOf(normalize.asText()),
+        isEmpty(normalize) ? null : Boolean.valueOf(normalize.asString()),
         constant(body, "compatibilityPolicy", CompatibilityPolicy.class, invalid));
     if (config.isEmpty() && !others(body, CONFIG_FIELDS).isEmpty()) {
       throw invalid.exception("The config has none of the fields compatibility, normalize and compatibilityPolicy.");
@@ -163,12 +163,12 @@ public final class RegistryBodies {
     }
     List<SchemaReference> references = new ArrayList<>();
     for (JsonNode one : list) {
-      int version = one.path("version").asText().equals("latest") ? SubjectQueries.LATEST
+      int version = one.path("version").asString().equals("latest") ? SubjectQueries.LATEST
           : integer(one.path("version"), "The version of a reference", ErrorCode.INVALID_REGISTRY_SCHEMA);
-      if (version == 0 || Stream.of("name", "subject").map(one::path).anyMatch(n -> !n.isTextual() || isEmpty(n))) {
+      if (version == 0 || Stream.of("name", "subject").map(one::path).anyMatch(n -> !n.isString() || isEmpty(n))) {
         throw invalid("Each reference needs a name, a subject, and a version from 1, or -1 for the latest.");
       }
-      references.add(new SchemaReference(one.path("name").asText(), one.path("subject").asText(), version));
+      references.add(new SchemaReference(one.path("name").asString(), one.path("subject").asString(), version));
     }
     return references;
   }
@@ -187,7 +187,7 @@ public final class RegistryBodies {
 
   private static @Nullable UUID guid(JsonNode guid) {
     try {
-      return isEmpty(guid) ? null : UUID.fromString(guid.asText());
+      return isEmpty(guid) ? null : UUID.fromString(guid.asString());
     } catch (IllegalArgumentException e) {
       throw invalid("The field 'guid' must be a UUID.");
     }
@@ -198,7 +198,7 @@ public final class RegistryBodies {
     if (isEmpty(field)) {
       return 0;
     }
-    long number = field.asText().matches("-1|[0-9]{1,10}") ? Long.parseLong(field.asText()) : Long.MAX_VALUE;
+    long number = field.asString().matches("-1|[0-9]{1,10}") ? Long.parseLong(field.asString()) : Long.MAX_VALUE;
     if (number > Integer.MAX_VALUE) {
       throw invalid.exception(description + " must be a whole number from 1 to " + Integer.MAX_VALUE + ".");
     }
@@ -212,13 +212,13 @@ public final class RegistryBodies {
       return null;
     }
     List<E> constants = List.of(type.getEnumConstants());
-    return constants.stream().filter(one -> one.name().equalsIgnoreCase(field.asText())).findFirst()
+    return constants.stream().filter(one -> one.name().equalsIgnoreCase(field.asString())).findFirst()
         .orElseThrow(() -> invalid.exception("The field '" + name + "' must be one of " + constants + "."));
   }
 
   /** Some clients send a rule set or metadata as an object whose collections are all empty or null. */
   private static boolean hasContent(JsonNode field) {
-    return field.isObject() ? field.valueStream().anyMatch(one -> one.isContainerNode() && !one.isEmpty())
+    return field.isObject() ? field.valueStream().anyMatch(one -> one.isContainer() && !one.isEmpty())
         : !isEmpty(field);
   }
 
@@ -251,8 +251,8 @@ public final class RegistryBodies {
   }
 
   private static boolean isEmpty(JsonNode field) {
-    return field.isTextual() ? field.asText().isEmpty()
-        : field.isNull() || field.isMissingNode() || (field.isContainerNode() && field.isEmpty());
+    return field.isString() ? field.asString().isEmpty()
+        : field.isNull() || field.isMissingNode() || (field.isContainer() && field.isEmpty());
   }
 
   private static OttlaException invalid(String message) {

@@ -1,9 +1,5 @@
 package io.ottla.broker.http.api.transaction;
 
-import com.fasterxml.jackson.core.JsonParser;
-import com.fasterxml.jackson.core.JsonToken;
-import com.fasterxml.jackson.databind.node.JsonNodeFactory;
-import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.ottla.broker.group.core.GroupCoordinator;
 import io.ottla.broker.group.core.OffsetCommit;
 import io.ottla.broker.group.core.TopicPartition;
@@ -38,6 +34,10 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
+import tools.jackson.core.JsonParser;
+import tools.jackson.core.JsonToken;
+import tools.jackson.databind.node.JsonNodeFactory;
+import tools.jackson.databind.node.ObjectNode;
 
 /**
  * Parses the body of an atomic write. {@link ProduceParser} parses the records, and passes the fields that a produce
@@ -105,7 +105,7 @@ final class AtomicWriteBody implements AtomicFields {
       throw ErrorCode.MALFORMED_BODY
           .exception("'topic' must be a string in record " + topics.size() + " of the request.");
     }
-    topic = names.computeIfAbsent(json.getText(), this::newTopic);
+    topic = names.computeIfAbsent(json.getString(), this::newTopic);
   }
 
   private String newTopic(String name) {
@@ -162,7 +162,7 @@ final class AtomicWriteBody implements AtomicFields {
     String group = null;
     String consumer = null;
     List<OffsetCommit> offsets = List.of();
-    for (String field = json.nextFieldName(); field != null; field = json.nextFieldName()) {
+    for (String field = json.nextName(); field != null; field = json.nextName()) {
       json.nextToken();
       switch (field) {
         case "group" -> group = name(json);
@@ -182,8 +182,8 @@ final class AtomicWriteBody implements AtomicFields {
       return null;
     }
     require(json, JsonToken.VALUE_STRING);
-    GroupCoordinator.requireName(json.getText());
-    return json.getText();
+    GroupCoordinator.requireName(json.getString());
+    return json.getString();
   }
 
   private List<OffsetCommit> offsets(JsonParser json) throws IOException {
@@ -207,7 +207,7 @@ final class AtomicWriteBody implements AtomicFields {
   private static OffsetCommit offset(JsonParser json) throws IOException {
     require(json, JsonToken.START_OBJECT);
     ObjectNode entry = JsonNodeFactory.instance.objectNode();
-    for (String field = json.nextFieldName(); field != null; field = json.nextFieldName()) {
+    for (String field = json.nextName(); field != null; field = json.nextName()) {
       if (field.equals("offset")) {
         // Other endpoints disagree on whether this is the last processed record or the next one.
         throw ErrorCode.MALFORMED_BODY
@@ -217,7 +217,7 @@ final class AtomicWriteBody implements AtomicFields {
         throw UnknownNames.rejected(field, OFFSET_FIELDS, COMMIT_FORM);
       }
       switch (json.nextToken()) {
-        case VALUE_STRING -> entry.put(field, json.getText());
+        case VALUE_STRING -> entry.put(field, json.getString());
         case VALUE_NUMBER_INT -> entry.put(field, json.getBigIntegerValue());
         case VALUE_NULL -> entry.putNull(field);
         default -> throw ErrorCode.MALFORMED_BODY.exception("'" + field + "' has the wrong type. " + COMMIT_FORM);

@@ -1,9 +1,5 @@
 package io.ottla.broker.http.api.transaction;
 
-import com.fasterxml.jackson.core.JsonFactory;
-import com.fasterxml.jackson.core.JsonParser;
-import com.fasterxml.jackson.core.JsonToken;
-import com.fasterxml.jackson.core.StreamReadConstraints;
 import io.ottla.broker.group.GroupCall;
 import io.ottla.broker.group.GroupGateway;
 import io.ottla.broker.group.core.TopicPartition;
@@ -12,6 +8,7 @@ import io.ottla.common.error.ErrorCode;
 import io.ottla.common.error.OttlaException;
 import io.ottla.common.http.HttpError;
 import io.ottla.common.memory.HeldMemory;
+import io.ottla.formats.json.JsonDefaults;
 import io.ottla.formats.json.JsonLimits;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
@@ -20,6 +17,10 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
+import tools.jackson.core.JsonParser;
+import tools.jackson.core.JsonToken;
+import tools.jackson.core.ObjectReadContext;
+import tools.jackson.core.json.JsonFactory;
 
 /**
  * The compensating action of a rejected atomic write: the consumer that the write names receives its uncommitted
@@ -30,8 +31,8 @@ import org.jspecify.annotations.Nullable;
  */
 final class ConsumerRewind {
   private static final byte[] FIELD = "\"commit\"".getBytes(StandardCharsets.US_ASCII);
-  private static final JsonFactory PARSERS = JsonFactory.builder().disable(JsonFactory.Feature.CHARSET_DETECTION)
-      .streamReadConstraints(StreamReadConstraints.builder().maxStringLength(JsonLimits.SHORT_TEXT).build()).build();
+  private static final JsonFactory PARSERS = JsonDefaults.factory().disable(JsonFactory.Feature.CHARSET_DETECTION)
+      .streamReadConstraints(JsonDefaults.readLimits().maxStringLength(JsonLimits.SHORT_TEXT).build()).build();
   private static final Set<Integer> TEMPORARY_STATUSES = Set.of(408, 429);
   private static final Set<Integer> TEMPORARY_CODES = Set.of(40910, 40913);
   /** The heap size of a partition's entry, without its topic's name. */
@@ -109,11 +110,11 @@ final class ConsumerRewind {
   }
 
   private void readCommit() {
-    try (JsonParser json = PARSERS.createParser(body, commitAt, body.length - commitAt)) {
+    try (JsonParser json = PARSERS.createParser(ObjectReadContext.empty(), body, commitAt, body.length - commitAt)) {
       if (json.nextToken() != JsonToken.START_OBJECT) {
         return;
       }
-      for (String field = json.nextFieldName(); field != null; field = json.nextFieldName()) {
+      for (String field = json.nextName(); field != null; field = json.nextName()) {
         JsonToken token = json.nextToken();
         switch (field) {
           case "group" -> group = json.getValueAsString();
@@ -141,7 +142,7 @@ final class ConsumerRewind {
     }
     String topic = null;
     int partition = -1;
-    for (String field = json.nextFieldName(); field != null; field = json.nextFieldName()) {
+    for (String field = json.nextName(); field != null; field = json.nextName()) {
       json.nextToken();
       if (field.equals("topic")) {
         topic = json.getValueAsString();

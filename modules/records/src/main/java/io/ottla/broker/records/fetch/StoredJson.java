@@ -1,21 +1,21 @@
 package io.ottla.broker.records.fetch;
 
-import com.fasterxml.jackson.core.JsonFactory;
-import com.fasterxml.jackson.core.JsonParser;
-import com.fasterxml.jackson.core.StreamReadConstraints;
-import com.fasterxml.jackson.core.StreamWriteConstraints;
+import io.ottla.formats.json.JsonDefaults;
 import io.ottla.formats.json.JsonSyntax;
 import io.ottla.formats.text.Utf8;
-import java.io.IOException;
+import tools.jackson.core.JacksonException;
+import tools.jackson.core.JsonParser;
+import tools.jackson.core.ObjectReadContext;
+import tools.jackson.core.json.JsonFactory;
 
 /** Recognizes JSON in stored records. */
 public final class StoredJson {
   /** Parses stored record values, with relaxed limits so that any valid JSON can be returned as JSON. */
-  private static final JsonFactory LENIENT = JsonFactory.builder()
-      .streamReadConstraints(StreamReadConstraints.builder().maxNestingDepth(10_000)
+  private static final JsonFactory LENIENT = JsonDefaults.factory()
+      .streamReadConstraints(JsonDefaults.readLimits().maxNestingDepth(10_000)
           .maxNumberLength(Integer.MAX_VALUE).maxNameLength(Integer.MAX_VALUE).maxStringLength(Integer.MAX_VALUE)
           .build())
-      .streamWriteConstraints(StreamWriteConstraints.defaults()).disable(JsonFactory.Feature.CHARSET_DETECTION).build();
+      .disable(JsonFactory.Feature.CHARSET_DETECTION).build();
 
   private StoredJson() {
   }
@@ -26,14 +26,14 @@ public final class StoredJson {
     if (syntax != JsonSyntax.DEEP) {
       return syntax == JsonSyntax.VALUE;
     }
-    try (JsonParser parser = LENIENT.createParser(stored, from, to - from)) {
+    try (JsonParser parser = LENIENT.createParser(ObjectReadContext.empty(), stored, from, to - from)) {
       if (parser.nextToken() == null) {
         return false;
       }
       parser.skipChildren();
       parser.finishToken();
       return parser.nextToken() == null;
-    } catch (IOException | IllegalStateException e) {
+    } catch (JacksonException | IllegalStateException e) {
       return false;
     }
   }

@@ -108,7 +108,7 @@ class RecordViewTest {
     assertThat(ALL.stream().<Class<?>>map(Object::getClass))
         .containsExactlyInAnyOrderElementsOf(recordTypes(MetadataRecord.class).toList());
     assertThat(types(ALL, (_, _, _) -> true))
-        .isEqualTo(WireJson.mapper().readTree(MetadataJson.encode(ALL)).findValuesAsText("type"));
+        .isEqualTo(WireJson.mapper().readTree(MetadataJson.encode(ALL)).findValuesAsString("type"));
     assertThat(WireJson.mapper().writeValueAsString(shown(ALL, (_, _, _) -> true))).doesNotContain(SECRET);
   }
 

@@ -4,18 +4,12 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.catchThrowableOfType;
 
-import com.fasterxml.jackson.core.json.JsonWriteFeature;
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.ObjectMapper;
-import com.fasterxml.jackson.databind.ObjectWriter;
-import com.fasterxml.jackson.databind.node.ArrayNode;
-import com.fasterxml.jackson.databind.node.JsonNodeFactory;
-import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.ottla.common.error.ErrorCode;
 import io.ottla.common.error.OttlaException;
 import io.ottla.common.record.Header;
 import io.ottla.common.record.PackedRecords;
 import io.ottla.common.record.Record;
+import io.ottla.formats.json.JsonDefaults;
 import java.math.BigDecimal;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -28,6 +22,12 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
+import tools.jackson.core.json.JsonWriteFeature;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.ObjectWriter;
+import tools.jackson.databind.node.ArrayNode;
+import tools.jackson.databind.node.JsonNodeFactory;
+import tools.jackson.databind.node.ObjectNode;
 
 class RecordFilterTest {
   private static final String ORDER = """
@@ -203,7 +203,7 @@ class RecordFilterTest {
   @Test
   void everyScalarOfARandomDocumentIsFoundAtItsPath() throws Exception {
     Random random = new Random(3);
-    ObjectWriter plain = new ObjectMapper().writer();
+    ObjectWriter plain = JsonDefaults.mapper().build().writer();
     List<ObjectWriter> writers =
         List.of(plain, plain.withDefaultPrettyPrinter(), plain.with(JsonWriteFeature.ESCAPE_NON_ASCII));
     for (int i = 0; i < 2_000; i++) {
@@ -223,7 +223,7 @@ class RecordFilterTest {
     if (kind >= 7) {
       ObjectNode object = nodes.objectNode();
       Stream.generate(() -> text(random, alphabet, 3)).limit(random.nextInt(4)).distinct().toList()
-          .forEach(name -> object.set(name, document(random, path + "." + nodes.textNode(name), depth - 1, scalars)));
+          .forEach(name -> object.set(name, document(random, path + "." + nodes.stringNode(name), depth - 1, scalars)));
       return object;
     }
     if (kind >= 4) {
@@ -233,7 +233,7 @@ class RecordFilterTest {
       }
       return array;
     }
-    JsonNode scalar = List.<JsonNode>of(nodes.textNode(text(random, alphabet, 6)), nodes.numberNode(random.nextLong()),
+    JsonNode scalar = List.<JsonNode>of(nodes.stringNode(text(random, alphabet, 6)), nodes.numberNode(random.nextLong()),
         nodes.booleanNode(random.nextBoolean()), nodes.nullNode()).get(kind);
     scalars.put(path, scalar);
     return scalar;

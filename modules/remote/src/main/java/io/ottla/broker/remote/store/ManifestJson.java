@@ -2,14 +2,15 @@ package io.ottla.broker.remote.store;
 
 import static java.nio.charset.StandardCharsets.US_ASCII;
 
-import com.fasterxml.jackson.databind.DeserializationFeature;
-import com.fasterxml.jackson.databind.json.JsonMapper;
 import io.ottla.broker.remote.format.RemoteFormatException;
+import io.ottla.formats.json.JsonDefaults;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.ByteBuffer;
 import java.util.Arrays;
 import java.util.zip.CRC32C;
+import tools.jackson.databind.DeserializationFeature;
+import tools.jackson.databind.json.JsonMapper;
 
 /**
  * The stored form of manifests and pages: {@code {"version":1,"crc32c":"…","content":…}}, where the checksum covers the
@@ -18,7 +19,7 @@ import java.util.zip.CRC32C;
 final class ManifestJson {
   private static final String HEAD = "{\"version\":1,\"crc32c\":\"%08x\",\"content\":";
   private static final int HEAD_BYTES = String.format(HEAD, 0).length();
-  private static final JsonMapper MAPPER = JsonMapper.builder()
+  private static final JsonMapper MAPPER = JsonDefaults.mapper()
       .enable(DeserializationFeature.FAIL_ON_MISSING_CREATOR_PROPERTIES)
       .enable(DeserializationFeature.FAIL_ON_NULL_CREATOR_PROPERTIES).build();
 

@@ -1,9 +1,5 @@
 package io.ottla.broker.http.api.admin.configs;
 
-import com.fasterxml.jackson.core.JsonParser;
-import com.fasterxml.jackson.databind.DeserializationContext;
-import com.fasterxml.jackson.databind.JsonDeserializer;
-import com.fasterxml.jackson.databind.annotation.JsonDeserialize;
 import io.ottla.broker.http.api.Incomplete;
 import io.ottla.common.error.ErrorCode;
 import io.ottla.common.wire.admin.AlterTopicConfigsRequest.Change;
@@ -17,6 +13,10 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
+import tools.jackson.core.JsonParser;
+import tools.jackson.databind.DeserializationContext;
+import tools.jackson.databind.ValueDeserializer;
+import tools.jackson.databind.annotation.JsonDeserialize;
 
 // @formatter:off: one component after the other, each with its annotations
 /** Request bodies for settings. The controller quorum validates the values. */
@@ -73,14 +73,14 @@ public final class ConfigRequests {
   }
 
   /** Reads the value of a setting as a string. Clients may also send it as a number or a boolean. */
-  public static final class ValueDeserializer extends JsonDeserializer<String> {
+  public static final class ValueDeserializer extends ValueDeserializer<String> {
     @Override
     public String deserialize(JsonParser json, DeserializationContext context) throws IOException {
       if (!json.currentToken().isScalarValue()) {
         throw ErrorCode.MALFORMED_BODY.exception("'" + json.currentName() + "' must be a string, a number or a "
             + "boolean; a list is written as one string, such as \"compact,delete\".");
       }
-      return json.getText();
+      return json.getString();
     }
   }
 }

@@ -1,7 +1,6 @@
 package io.ottla.broker.http.api.admin.topics;
 
 import com.fasterxml.jackson.annotation.JsonIgnore;
-import com.fasterxml.jackson.databind.annotation.JsonDeserialize;
 import io.ottla.broker.http.api.JsonErrors;
 import io.ottla.broker.http.api.admin.configs.ConfigRequests;
 import io.ottla.common.error.ErrorCode;
@@ -17,6 +16,7 @@ import java.util.Map;
 import java.util.SequencedMap;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
+import tools.jackson.databind.annotation.JsonDeserialize;
 
 // @formatter:off: one component after the other, each with its annotations
 /** Request bodies for topics. The controller quorum validates the values. */

@@ -1,14 +1,14 @@
 package io.ottla.broker.http.api.docs.swagger;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.node.JsonNodeFactory;
-import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.ottla.broker.http.api.docs.swagger.EverydayOperations.Section;
 import io.ottla.broker.http.api.docs.swagger.EverydayOperations.Step;
 import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.node.JsonNodeFactory;
+import tools.jackson.databind.node.ObjectNode;
 
 /** Derives the OpenAPI document of an {@link ApiGroup} from the complete document. */
 final class GroupDocument {
@@ -32,7 +32,7 @@ final class GroupDocument {
   private GroupDocument(JsonNode complete) {
     this.complete = complete;
     complete.path("paths").forEachEntry((path, item) -> item.forEachEntry(
-        (method, operation) -> routes.put(operation.path("operationId").asText(), new Route(path, method, operation))));
+        (method, operation) -> routes.put(operation.path("operationId").asString(), new Route(path, method, operation))));
   }
 
   static JsonNode of(ApiGroup group, JsonNode complete) {
@@ -42,7 +42,7 @@ final class GroupDocument {
   private JsonNode build(ApiGroup group) {
     document.set("openapi", complete.path("openapi"));
     document.putObject("info").put("title", "Ottla: " + group.title())
-        .put("version", complete.at("/info/version").asText())
+        .put("version", complete.at("/info/version").asString())
         .put("description", group == ApiGroup.EVERYDAY ? EVERYDAY_INTRODUCTION : INTRODUCTION);
     // The URL is relative to /openapi/GROUP, so one document works under every path prefix.
     document.putArray("servers").addObject().put("url", "..");
@@ -65,7 +65,7 @@ final class GroupDocument {
     for (Step step : section.steps()) {
       ObjectNode operation = add(step.operationId(), section.name());
       operation.withArrayProperty("parameters").removeIf(parameter -> !parameter.path("required").asBoolean()
-          && !step.options().contains(parameter.path("name").asText()));
+          && !step.options().contains(parameter.path("name").asString()));
       if (operation.at("/requestBody/content") instanceof ObjectNode mediaTypes) {
         mediaTypes.retain(mediaTypes.fieldNames().next());
       }
@@ -74,10 +74,10 @@ final class GroupDocument {
 
   private void addTag(String tag) {
     document.withArrayProperty("tags")
-        .add(complete.path("tags").valueStream().filter(known -> known.path("name").asText().equals(tag)).findFirst()
+        .add(complete.path("tags").valueStream().filter(known -> known.path("name").asString().equals(tag)).findFirst()
             .orElseGet(() -> document.objectNode().put("name", tag)));
     routes.forEach((id, route) -> {
-      if (ApiGroup.tagOf(id, route.operation().at("/tags/0").asText()).equals(tag)) {
+      if (ApiGroup.tagOf(id, route.operation().at("/tags/0").asString()).equals(tag)) {
         add(id, tag);
       }
     });
@@ -100,7 +100,7 @@ final class GroupDocument {
 
   /** Copies the components to which a node refers, directly or through other components. */
   private void addComponentsOf(JsonNode node) {
-    for (String reference : node.findValuesAsText("$ref")) {
+    for (String reference : node.findValuesAsString("$ref")) {
       String pointer = reference.substring("#".length());
       if (document.at(pointer).isMissingNode()) {
         JsonNode component = complete.requiredAt(pointer);

@@ -1,8 +1,7 @@
 package io.ottla.broker.http.api.docs.swagger;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.ObjectMapper;
 import io.ottla.common.error.ErrorCode;
+import io.ottla.formats.json.JsonDefaults;
 import io.swagger.v3.oas.annotations.Hidden;
 import jakarta.servlet.http.HttpServletRequest;
 import java.io.IOException;
@@ -18,6 +17,8 @@ import org.springframework.http.MediaType;
 import org.springframework.web.bind.annotation.GetMapping;
 import org.springframework.web.bind.annotation.PathVariable;
 import org.springframework.web.bind.annotation.RestController;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.ObjectMapper;
 
 /**
  * Serves the document of each {@link ApiGroup}, and replaces the two files that customize Swagger UI. Springdoc's own
@@ -25,7 +26,7 @@ import org.springframework.web.bind.annotation.RestController;
  */
 @RestController
 public final class SwaggerUiController {
-  private static final ObjectMapper JSON = new ObjectMapper();
+  private static final ObjectMapper JSON = JsonDefaults.mapper().build();
 
   private final ObjectProvider<OpenApiWebMvcResource> springdoc;
   private final Map<ApiGroup, byte[]> documents = new EnumMap<>(ApiGroup.class);

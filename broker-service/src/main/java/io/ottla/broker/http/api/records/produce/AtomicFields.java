@@ -1,7 +1,7 @@
 package io.ottla.broker.http.api.records.produce;
 
-import com.fasterxml.jackson.core.JsonParser;
 import java.io.IOException;
+import tools.jackson.core.JsonParser;
 
 /** Reads the fields that the body of an atomic write has in addition to those of a produce request. */
 public interface AtomicFields {

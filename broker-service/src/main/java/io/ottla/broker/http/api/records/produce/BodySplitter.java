@@ -1,12 +1,12 @@
 package io.ottla.broker.http.api.records.produce;
 
-import com.fasterxml.jackson.core.JsonParser;
-import com.fasterxml.jackson.core.JsonToken;
-import com.fasterxml.jackson.core.exc.StreamConstraintsException;
 import io.ottla.common.error.ErrorCode;
 import io.ottla.common.error.OttlaException;
 import io.ottla.formats.json.JsonLimits;
 import java.io.IOException;
+import tools.jackson.core.JsonParser;
+import tools.jackson.core.JsonToken;
+import tools.jackson.core.exc.StreamConstraintsException;
 
 /**
  * Splits a request body into the byte ranges of its records. The splitter copies nothing: it removes the white space
@@ -154,7 +154,7 @@ final class BodySplitter {
       json.finishToken();
       to = CompactJson.endOfString(body, from) + 1;
     } else {
-      to = from + json.getTextLength();
+      to = from + json.getStringLength();
     }
     sink.accept(from, to, start.getLineNr());
   }

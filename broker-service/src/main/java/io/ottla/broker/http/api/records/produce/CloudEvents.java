@@ -4,8 +4,6 @@ import static io.ottla.broker.records.fetch.RawRecordHeaders.EVENT_PREFIX;
 import static io.ottla.broker.records.fetch.RawRecordHeaders.STORED_EVENT_PREFIX;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
-import com.fasterxml.jackson.core.JsonParser;
-import com.fasterxml.jackson.core.JsonToken;
 import io.ottla.common.error.ErrorCode;
 import io.ottla.common.record.Header;
 import io.ottla.formats.text.Utf8;
@@ -16,6 +14,8 @@ import java.util.HexFormat;
 import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
+import tools.jackson.core.JsonParser;
+import tools.jackson.core.JsonToken;
 
 /**
  * Translates between the HTTP binding and the Kafka binding of CloudEvents 1.0. In binary mode, the attributes are
@@ -62,11 +62,11 @@ final class CloudEvents {
       json.skipChildren();
       return;
     }
-    for (String name = json.nextFieldName(); name != null; name = json.nextFieldName()) {
+    for (String name = json.nextName(); name != null; name = json.nextName()) {
       JsonToken token = json.nextToken();
       boolean isKey = name.equals(KEY) && token.isScalarValue() && token != JsonToken.VALUE_NULL;
       if (isKey || (token == JsonToken.VALUE_STRING && REQUIRED.contains(name))) {
-        attributes.put(name, json.getText());
+        attributes.put(name, json.getString());
       }
       json.skipChildren();
     }

@@ -1,10 +1,10 @@
 package io.ottla.broker.http.api.records.produce;
 
-import com.fasterxml.jackson.core.JsonParser;
 import io.ottla.broker.http.api.JsonInput;
 import io.ottla.formats.text.ByteScan;
 import java.io.IOException;
 import java.util.Arrays;
+import tools.jackson.core.JsonParser;
 
 /**
  * Extracts a JSON value from a request without its white space. Nothing is re-encoded, so numbers and escapes stay as

@@ -1,7 +1,5 @@
 package io.ottla.broker.http.api.records.produce;
 
-import com.fasterxml.jackson.core.JsonParser;
-import com.fasterxml.jackson.core.JsonToken;
 import io.ottla.broker.http.api.EmbeddedFormat;
 import io.ottla.broker.http.api.MediaTypes;
 import io.ottla.broker.http.api.QueryParameters;
@@ -24,6 +22,8 @@ import java.io.IOException;
 import java.util.List;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
+import tools.jackson.core.JsonParser;
+import tools.jackson.core.JsonToken;
 
 /**
  * The format of a body with {@code records}, and the schemas that its fields select. In the formats with schemas, keys
@@ -144,12 +144,12 @@ public final class EnvelopeFormat {
       choice = SchemaChoice.ofId(type, id(json, name));
     } else if (token != JsonToken.VALUE_STRING) {
       throw ErrorCode.INVALID_RECORD_SCHEMA.exception("'" + name + "' must be a string that contains the schema.");
-    } else if (json.getTextLength() > RegistryLimits.MAX_SCHEMA_BYTES) {
+    } else if (json.getStringLength() > RegistryLimits.MAX_SCHEMA_BYTES) {
       throw ErrorCode.INVALID_RECORD_SCHEMA
           .exception("'" + name + "' exceeds the limit of " + RegistryLimits.MAX_SCHEMA_BYTES + " bytes.");
     } else if (choice == null) { // as in Confluent's REST Proxy, an id takes precedence
-      memory.add(2L * json.getTextLength());
-      choice = SchemaChoice.ofText(type, json.getText());
+      memory.add(2L * json.getStringLength());
+      choice = SchemaChoice.ofText(type, json.getString());
     }
     if (key) {
       keySchema = choice;
@@ -160,7 +160,7 @@ public final class EnvelopeFormat {
 
   private static int id(JsonParser json, String name) throws IOException {
     try {
-      return Integer.parseInt(json.getText());
+      return Integer.parseInt(json.getString());
     } catch (NumberFormatException e) {
       throw ErrorCode.MALFORMED_BODY.exception("'" + name + "' must be an integer.");
     }

@@ -2,8 +2,6 @@ package io.ottla.broker.http.api.records.produce;
 
 import static java.nio.charset.StandardCharsets.US_ASCII;
 
-import com.fasterxml.jackson.core.JsonParser;
-import com.fasterxml.jackson.core.JsonToken;
 import io.ottla.broker.http.api.JsonInput;
 import io.ottla.common.error.OttlaException;
 import java.io.IOException;
@@ -11,6 +9,8 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.Set;
 import java.util.stream.Stream;
+import tools.jackson.core.JsonParser;
+import tools.jackson.core.JsonToken;
 
 /** Recognizes a body that is meant for {@link ProduceParser}: {@code records}, and no field that it does not know. */
 final class EnvelopeShape {
@@ -51,7 +51,7 @@ final class EnvelopeShape {
   private static boolean isEnvelope(JsonParser json) throws IOException {
     json.nextToken();
     boolean hasRecords = false;
-    for (String name = json.nextFieldName(); name != null; name = json.nextFieldName()) {
+    for (String name = json.nextName(); name != null; name = json.nextName()) {
       JsonToken token = json.nextToken();
       if (SCHEMA_FIELDS.contains(name) && token.isScalarValue()) {
         continue;
@@ -74,7 +74,7 @@ final class EnvelopeShape {
       return false;
     }
     boolean hasPayload = false;
-    for (String name = json.nextFieldName(); name != null; name = json.nextFieldName()) {
+    for (String name = json.nextName(); name != null; name = json.nextName()) {
       if (!RECORD_FIELDS.contains(name)) {
         return false;
       }

@@ -2,8 +2,6 @@ package io.ottla.broker.http.api.records.produce;
 
 import static io.ottla.formats.text.Utf8.isValid;
 
-import com.fasterxml.jackson.core.JsonParser;
-import com.fasterxml.jackson.core.JsonToken;
 import io.ottla.common.error.OttlaException;
 import io.ottla.common.record.Header;
 import io.ottla.formats.json.Utf8;
@@ -14,6 +12,8 @@ import java.util.List;
 import java.util.Objects;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
+import tools.jackson.core.JsonParser;
+import tools.jackson.core.JsonToken;
 
 /**
  * Parses the headers of a produced record. Two forms are accepted: an array of {@code {"key":…,"value":…}} objects, or
@@ -46,7 +46,7 @@ public final class HeaderFields {
 
   private List<Header> object() throws IOException {
     List<Header> headers = new ArrayList<>();
-    for (String name = json.nextFieldName(); name != null; name = json.nextFieldName()) {
+    for (String name = json.nextName(); name != null; name = json.nextName()) {
       String text = scalar(json.nextToken());
       headers.add(new Header(text(name), text == null ? null : utf8(text)));
     }
@@ -68,17 +68,17 @@ public final class HeaderFields {
     String key = null;
     String value = null;
     String encoding = null;
-    for (String name = json.nextFieldName(); name != null; name = json.nextFieldName()) {
+    for (String name = json.nextName(); name != null; name = json.nextName()) {
       JsonToken token = json.nextToken();
       switch (name) {
         case "key", "name" -> {
           if (token != JsonToken.VALUE_STRING || key != null) {
             throw error.apply("A header's key must be a single string");
           }
-          key = text(json.getText());
+          key = text(json.getString());
         }
         case "value" -> value = scalar(token);
-        case "value_encoding" -> encoding = json.getText();
+        case "value_encoding" -> encoding = json.getString();
         default -> throw error.apply("Unknown field '" + name + "' in a header");
       }
     }
@@ -109,7 +109,7 @@ public final class HeaderFields {
     if (!token.isScalarValue()) {
       throw error.apply("A header value must be a string");
     }
-    return token == JsonToken.VALUE_NULL ? null : json.getText();
+    return token == JsonToken.VALUE_NULL ? null : json.getString();
   }
 
   private String text(String name) {

@@ -2,8 +2,6 @@ package io.ottla.broker.http.api.records.produce;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
-import com.fasterxml.jackson.core.JsonParser;
-import com.fasterxml.jackson.core.JsonToken;
 import io.ottla.broker.http.api.JsonInput;
 import io.ottla.broker.records.produce.ProducerRecords;
 import io.ottla.common.error.ErrorCode;
@@ -17,6 +15,8 @@ import java.nio.ByteBuffer;
 import java.util.Base64;
 import java.util.function.BiFunction;
 import org.jspecify.annotations.Nullable;
+import tools.jackson.core.JsonParser;
+import tools.jackson.core.JsonToken;
 
 /**
  * The key or the value of a record in the JSON format. Its bytes depend on other fields of the record, which can follow
@@ -84,7 +84,7 @@ final class JsonPart {
   /** Reads {@code key_encoding} or {@code value_encoding}, and returns it. */
   @Nullable
   StoredAs readEncoding(JsonParser json) throws IOException {
-    encoding = json.currentToken() == JsonToken.VALUE_NULL ? null : switch (json.getText()) {
+    encoding = json.currentToken() == JsonToken.VALUE_NULL ? null : switch (json.getString()) {
       case "text" -> StoredAs.TEXT;
       case "base64" -> StoredAs.BASE64;
       default -> throw malformed("'" + part.label() + "_encoding' must be text or base64");
@@ -94,7 +94,7 @@ final class JsonPart {
 
   void readSchemaId(JsonParser json) throws IOException {
     if (json.currentToken() != JsonToken.VALUE_NULL) {
-      schemaId = SchemaOptions.positiveNumber(json.getText());
+      schemaId = SchemaOptions.positiveNumber(json.getString());
       if (schemaId == null) {
         throw malformed("'" + part.label() + "_schema_id' must be the id of a schema");
       }

@@ -1,16 +1,17 @@
 package io.ottla.broker.http.api.records.produce;
 
-import com.fasterxml.jackson.core.JsonFactory;
-import com.fasterxml.jackson.core.JsonLocation;
-import com.fasterxml.jackson.core.JsonParser;
-import com.fasterxml.jackson.core.JsonProcessingException;
-import com.fasterxml.jackson.core.StreamReadFeature;
 import io.ottla.broker.http.api.JsonErrors;
 import io.ottla.common.error.ErrorCode;
 import io.ottla.common.error.OttlaException;
 import io.ottla.formats.json.JsonLimits;
 import java.io.IOException;
 import java.util.Map;
+import tools.jackson.core.JacksonException;
+import tools.jackson.core.JsonParser;
+import tools.jackson.core.ObjectReadContext;
+import tools.jackson.core.StreamReadFeature;
+import tools.jackson.core.TokenStreamLocation;
+import tools.jackson.core.json.JsonFactory;
 
 /**
  * A range of a UTF-8 request body that should contain JSON. Errors report the line in the whole body. They use the code
@@ -45,11 +46,11 @@ record JsonSlice(byte[] body, int from, int to, int line) {
   }
 
   private void read(JsonFactory parsers, Reading reading) {
-    try (JsonParser json = parsers.createParser(body, from, to - from)) {
+    try (JsonParser json = parsers.createParser(ObjectReadContext.empty(), body, from, to - from)) {
       try {
         reading.read(json);
-      } catch (JsonProcessingException e) {
-        JsonLocation at = e.getLocation() == null ? json.currentLocation() : e.getLocation();
+      } catch (JacksonException e) {
+        TokenStreamLocation at = e.getLocation() == null ? json.currentLocation() : e.getLocation();
         int failed = line - 1 + at.getLineNr();
         throw error(ErrorCode.INVALID_REQUEST, JsonErrors.describe(e, failed, at.getColumnNr()), failed);
       }

@@ -1,8 +1,5 @@
 package io.ottla.broker.http.api.records.produce;
 
-import com.fasterxml.jackson.core.JsonParser;
-import com.fasterxml.jackson.core.JsonToken;
-import com.fasterxml.jackson.core.base.ParserBase;
 import io.ottla.broker.http.api.EmbeddedFormat;
 import io.ottla.broker.http.api.JsonInput;
 import io.ottla.broker.records.produce.ProducerRecord;
@@ -25,6 +22,9 @@ import java.util.Set;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
+import tools.jackson.core.JsonParser;
+import tools.jackson.core.JsonToken;
+import tools.jackson.core.base.ParserBase;
 
 /**
  * A streaming parser for the body of a produce request. Decoded keys and values overwrite their text in the body; no
@@ -122,7 +122,7 @@ public final class ProduceParser {
     }
     List<ProducerRecord> records = List.of();
     String unknown = null;
-    for (String name = json.nextFieldName(); name != null; name = json.nextFieldName()) {
+    for (String name = json.nextName(); name != null; name = json.nextName()) {
       JsonToken token = json.nextToken();
       switch (name) {
         case "records" -> records = token == JsonToken.VALUE_NULL ? records : records(json, token);
@@ -183,7 +183,7 @@ public final class ProduceParser {
     boolean wasRead = false;
     String onlyIfRead = null;
     String unknown = null;
-    for (String name = json.nextFieldName(); name != null; name = json.nextFieldName()) {
+    for (String name = json.nextName(); name != null; name = json.nextName()) {
       JsonToken token = json.nextToken();
       switch (name) {
         case "value" -> {
@@ -314,7 +314,7 @@ public final class ProduceParser {
       throw ErrorCode.INCOMPLETE_REQUEST
           .exception("Because the embedded format is 'text', the " + what + " must be a string");
     }
-    byte[] utf8 = Utf8.encode(json.getText());
+    byte[] utf8 = Utf8.encode(json.getString());
     if (utf8 == null) {
       throw malformed("The " + what + " contains an unpaired UTF-16 surrogate");
     }
@@ -324,7 +324,7 @@ public final class ProduceParser {
   private byte[] base64(JsonParser json, JsonToken token, String what) throws IOException {
     if (token == JsonToken.VALUE_STRING) {
       try {
-        return Base64.getDecoder().decode(json.getText());
+        return Base64.getDecoder().decode(json.getString());
       } catch (IllegalArgumentException e) {
         // rejected below
       }
@@ -363,7 +363,7 @@ public final class ProduceParser {
       return null;
     }
     try {
-      String text = json.getText();
+      String text = json.getString();
       if (token == JsonToken.VALUE_STRING || (token == JsonToken.VALUE_NUMBER_FLOAT && !text.matches(".*[eE].*"))) {
         return Timestamps.parse(text);
       }
@@ -389,7 +389,7 @@ public final class ProduceParser {
   /** Parses a number. It may be quoted or end in ".0", because data frames and spreadsheets write integers that way. */
   private static BigDecimal number(JsonParser json, JsonToken token) throws IOException {
     if (token.isNumeric() || token == JsonToken.VALUE_STRING) {
-      return new BigDecimal(json.getText().strip());
+      return new BigDecimal(json.getString().strip());
     }
     throw new NumberFormatException();
   }

@@ -3,13 +3,12 @@ package io.ottla.broker.http.api.records.read;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.ObjectMapper;
 import io.ottla.broker.http.api.EmbeddedFormat;
 import io.ottla.broker.records.fetch.PartitionRecords;
 import io.ottla.common.memory.HeldMemory;
 import io.ottla.common.record.Header;
 import io.ottla.common.record.Record;
+import io.ottla.formats.json.JsonDefaults;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
@@ -20,6 +19,8 @@ import java.util.Random;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.ObjectMapper;
 
 /** A response has exactly its declared length, and contains the data of its records. */
 class RecordsJsonTest {
@@ -55,16 +56,16 @@ class RecordsJsonTest {
     response.writeTo(client);
 
     assertThat((long) client.size()).isEqualTo(response.length());
-    ObjectMapper mapper = new ObjectMapper();
+    ObjectMapper mapper = JsonDefaults.mapper().build();
     JsonNode shown = mapper.readTree(client.toByteArray());
     assertThat(shown).hasSameSizeAs(records);
     for (int i = 0; i < records.size(); i++) {
       assertThat(shown.get(i).get("offset").longValue()).isEqualTo(records.get(i).offset());
       byte[] stored = records.get(i).value();
-      String encoding = shown.get(i).path("value_encoding").asText(format.shortName());
+      String encoding = shown.get(i).path("value_encoding").asString(format.shortName());
       assertThat(shown.get(i).get("value")).isEqualTo(stored == null ? mapper.nullNode() : switch (encoding) {
-        case "text" -> mapper.getNodeFactory().textNode(new String(stored, UTF_8));
-        case "binary", "base64" -> mapper.getNodeFactory().textNode(Base64.getEncoder().encodeToString(stored));
+        case "text" -> mapper.getNodeFactory().stringNode(new String(stored, UTF_8));
+        case "binary", "base64" -> mapper.getNodeFactory().stringNode(Base64.getEncoder().encodeToString(stored));
         default -> mapper.readTree(stored);
       });
     }

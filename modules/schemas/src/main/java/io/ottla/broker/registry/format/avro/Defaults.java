@@ -2,7 +2,6 @@ package io.ottla.broker.registry.format.avro;
 
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import io.ottla.broker.registry.format.InvalidSchemaException;
 import io.ottla.broker.registry.format.PayloadOutput;
 import io.ottla.broker.registry.format.SchemaText;
@@ -19,6 +18,7 @@ import org.apache.avro.Schema;
 import org.apache.avro.io.Encoder;
 import org.apache.avro.io.EncoderFactory;
 import org.jspecify.annotations.Nullable;
+import tools.jackson.databind.JsonNode;
 
 /**
  * Validates the defaults of a schema's fields, and converts them to Avro's binary encoding. A default uses Avro's JSON
@@ -94,13 +94,13 @@ final class Defaults {
 
   /** Returns false if the value does not fit the type. */
   private boolean write(AvroType type, JsonNode value, int depth) throws IOException {
-    spend(value.isTextual() ? value.textValue().length() : 0);
+    spend(value.isString() ? value.stringValue(null).length() : 0);
     if (depth > SchemaText.MAX_DEPTH || !hasFormOf(type, value)) {
       return false;
     }
     if (spelled == null && (type.decimal != null || type.ignoredDecimal)
-        && Decimal.looksLikeNumber(value.textValue())) {
-      spelled = new SpelledDecimal(type, value.textValue());
+        && Decimal.looksLikeNumber(value.stringValue(null))) {
+      spelled = new SpelledDecimal(type, value.stringValue(null));
     }
     switch (type.kind) {
       case NULL -> encoder.writeNull();
@@ -108,18 +108,18 @@ final class Defaults {
       case INT, LONG -> encoder.writeLong(value.longValue());
       case FLOAT -> encoder.writeFloat((float) value.asDouble());
       case DOUBLE -> encoder.writeDouble(value.asDouble());
-      case STRING -> encoder.writeString(value.textValue());
+      case STRING -> encoder.writeString(value.stringValue(null));
       case BYTES -> {
-        byte[] bytes = value.textValue().getBytes(ISO_8859_1);
+        byte[] bytes = value.stringValue(null).getBytes(ISO_8859_1);
         // Schemas use "" for a decimal's zero, but Avro's Java library cannot read a decimal without bytes.
         encoder.writeBytes(type.decimal != null && bytes.length == 0 ? new byte[1] : bytes);
       }
       case FIXED -> {
         spend(type.fixedSize);
         // Avro's Java reader pads or truncates the bytes, and published schemas rely on it.
-        encoder.writeFixed(Arrays.copyOf(value.textValue().getBytes(ISO_8859_1), type.fixedSize));
+        encoder.writeFixed(Arrays.copyOf(value.stringValue(null).getBytes(ISO_8859_1), type.fixedSize));
       }
-      case ENUM -> encoder.writeEnum(type.indexes.getOrDefault(value.textValue(), 0));
+      case ENUM -> encoder.writeEnum(type.indexes.getOrDefault(value.stringValue(null), 0));
       case ARRAY, MAP -> {
         return writeItems(type, value, depth + 1);
       }
@@ -140,10 +140,10 @@ final class Defaults {
       case BOOLEAN -> value.isBoolean();
       case INT -> value.isIntegralNumber() && value.canConvertToInt();
       case LONG -> value.isIntegralNumber() && value.canConvertToLong();
-      case FLOAT, DOUBLE -> value.isNumber() || ScalarEncoder.nonFinite(value.asText()) != null;
-      case STRING -> value.isTextual();
-      case BYTES, FIXED -> value.isTextual() && JsonStrings.latin1(value.textValue()) != null;
-      case ENUM -> value.isTextual() && type.indexes.containsKey(value.textValue());
+      case FLOAT, DOUBLE -> value.isNumber() || ScalarEncoder.nonFinite(value.asString()) != null;
+      case STRING -> value.isString();
+      case BYTES, FIXED -> value.isString() && JsonStrings.latin1(value.stringValue(null)) != null;
+      case ENUM -> value.isString() && type.indexes.containsKey(value.stringValue(null));
       case ARRAY -> value.isArray();
       case MAP, RECORD -> value.isObject();
       case UNION -> true;

@@ -3,23 +3,24 @@ package io.ottla.broker.registry.format.avro;
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
-import com.fasterxml.jackson.core.JsonFactory;
-import com.fasterxml.jackson.core.JsonFactoryBuilder;
-import com.fasterxml.jackson.core.JsonGenerator;
-import com.fasterxml.jackson.core.SerializableString;
-import com.fasterxml.jackson.core.io.CharacterEscapes;
-import com.fasterxml.jackson.core.json.JsonWriteFeature;
 import io.ottla.broker.registry.format.PayloadOutput;
 import io.ottla.broker.registry.format.SchemaText;
 import io.ottla.common.memory.HeldMemory;
+import io.ottla.formats.json.JsonDefaults;
 import io.ottla.formats.text.ByteScan;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import org.jspecify.annotations.Nullable;
+import tools.jackson.core.JsonGenerator;
+import tools.jackson.core.ObjectWriteContext;
+import tools.jackson.core.SerializableString;
+import tools.jackson.core.io.CharacterEscapes;
+import tools.jackson.core.json.JsonFactory;
+import tools.jackson.core.json.JsonWriteFeature;
 
 /** Converts between JSON strings and the bytes of a payload. */
 final class JsonStrings {
-  private static final JsonFactory GENERATORS = new JsonFactoryBuilder().characterEscapes(new Escapes())
+  private static final JsonFactory GENERATORS = JsonDefaults.factory().characterEscapes(new Escapes())
       .disable(JsonWriteFeature.WRITE_HEX_UPPER_CASE).build();
 
   /** Writes backspace and form feed as Unicode escapes. Clients and filters see these bytes, so they must not vary. */
@@ -67,7 +68,7 @@ final class JsonStrings {
       out.write('"');
       return;
     }
-    try (JsonGenerator json = GENERATORS.createGenerator(out)) {
+    try (JsonGenerator json = GENERATORS.createGenerator(ObjectWriteContext.empty(), out)) {
       json.writeUTF8String(bytes, from, to - from);
     } catch (IOException e) {
       throw new UncheckedIOException(e);
@@ -76,7 +77,7 @@ final class JsonStrings {
 
   /** Writes each byte as the character with the same number, as Avro's JSON encoding does. */
   static void writeLatin1(byte[] bytes, int from, int to, PayloadOutput out) {
-    try (JsonGenerator json = GENERATORS.createGenerator(out)) {
+    try (JsonGenerator json = GENERATORS.createGenerator(ObjectWriteContext.empty(), out)) {
       json.writeString(new String(bytes, from, to - from, ISO_8859_1));
     } catch (IOException e) {
       throw new UncheckedIOException(e);

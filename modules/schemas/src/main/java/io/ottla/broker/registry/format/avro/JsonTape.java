@@ -3,13 +3,9 @@ package io.ottla.broker.registry.format.avro;
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
-import com.fasterxml.jackson.core.JsonFactory;
-import com.fasterxml.jackson.core.JsonParser;
-import com.fasterxml.jackson.core.JsonProcessingException;
-import com.fasterxml.jackson.core.JsonToken;
-import com.fasterxml.jackson.core.StreamReadConstraints;
 import io.ottla.broker.registry.format.InvalidPayloadException;
 import io.ottla.broker.registry.format.PayloadBudget;
+import io.ottla.formats.json.JsonDefaults;
 import io.ottla.formats.json.JsonLimits;
 import io.ottla.formats.text.ByteScan;
 import io.ottla.formats.text.Utf8;
@@ -17,6 +13,11 @@ import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.util.Arrays;
 import org.jspecify.annotations.Nullable;
+import tools.jackson.core.JacksonException;
+import tools.jackson.core.JsonParser;
+import tools.jackson.core.JsonToken;
+import tools.jackson.core.ObjectReadContext;
+import tools.jackson.core.json.JsonFactory;
 
 /**
  * The tokens of Jackson's parser in a flat array, like the tape of simdjson. Avro needs random access to its input,
@@ -42,8 +43,8 @@ final class JsonTape {
   /** Each level of a value may be inside the object that selects the branch of a union. */
   private static final int MAX_DEPTH = 2 * PayloadReader.MAX_DEPTH + 1;
   /** The tape has its own limits. Without a symbol table, no name outlives its value. */
-  private static final JsonFactory PARSERS = JsonFactory.builder().disable(JsonFactory.Feature.CANONICALIZE_FIELD_NAMES)
-      .streamReadConstraints(StreamReadConstraints.builder().maxNestingDepth(Integer.MAX_VALUE)
+  private static final JsonFactory PARSERS = JsonDefaults.factory().disable(JsonFactory.Feature.CANONICALIZE_PROPERTY_NAMES)
+      .streamReadConstraints(JsonDefaults.readLimits().maxNestingDepth(Integer.MAX_VALUE)
           .maxNumberLength(Integer.MAX_VALUE).maxNameLength(Integer.MAX_VALUE).maxStringLength(Integer.MAX_VALUE)
           .build())
       .build();
@@ -71,12 +72,12 @@ final class JsonTape {
     }
     budget.allocate(to - from);
     // In ISO 8859-1, each character is one byte, so the parser's lengths and offsets apply to the bytes.
-    try (JsonParser parser = PARSERS.createParser(new String(bytes, from, to - from, ISO_8859_1))) {
+    try (JsonParser parser = PARSERS.createParser(ObjectReadContext.empty(), new String(bytes, from, to - from, ISO_8859_1))) {
       addToken(parser, parser.nextToken(), 0);
       if (parser.nextToken() != null) {
         throw syntaxError(parser.currentTokenLocation().getCharOffset());
       }
-    } catch (JsonProcessingException e) {
+    } catch (JacksonException e) {
       throw syntaxError(e.getLocation().getCharOffset());
     } catch (IOException e) {
       throw new UncheckedIOException(e);
@@ -93,10 +94,10 @@ final class JsonTape {
     switch (token) {
       case START_OBJECT -> addContainer(parser, OBJECT, depth);
       case START_ARRAY -> addContainer(parser, ARRAY, depth);
-      case FIELD_NAME, VALUE_STRING -> addString();
-      case VALUE_NUMBER_INT -> addUnquoted(NUMBER, parser.getTextLength());
-      case VALUE_NUMBER_FLOAT -> addUnquoted(NUMBER | COMPLEX, parser.getTextLength());
-      default -> addUnquoted(token.isBoolean() ? BOOLEAN : NULL, parser.getTextLength());
+      case PROPERTY_NAME, VALUE_STRING -> addString();
+      case VALUE_NUMBER_INT -> addUnquoted(NUMBER, parser.getStringLength());
+      case VALUE_NUMBER_FLOAT -> addUnquoted(NUMBER | COMPLEX, parser.getStringLength());
+      default -> addUnquoted(token.isBoolean() ? BOOLEAN : NULL, parser.getStringLength());
     }
   }
 
@@ -215,8 +216,8 @@ final class JsonTape {
     if (isSimple(token) || kind(token) != STRING) {
       return new String(bytes, from(token), length, UTF_8);
     }
-    try (JsonParser quoted = PARSERS.createParser(new String(bytes, from(token) - 1, length + 2, UTF_8))) {
-      return quoted.nextTextValue();
+    try (JsonParser quoted = PARSERS.createParser(ObjectReadContext.empty(), new String(bytes, from(token) - 1, length + 2, UTF_8))) {
+      return quoted.nextStringValue();
     } catch (IOException e) {
       throw new UncheckedIOException(e);
     }

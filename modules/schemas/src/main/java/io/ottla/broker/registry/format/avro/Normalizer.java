@@ -1,12 +1,12 @@
 package io.ottla.broker.registry.format.avro;
 
-import com.fasterxml.jackson.core.JsonProcessingException;
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.node.ObjectNode;
 import java.io.UncheckedIOException;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
+import tools.jackson.core.JacksonException;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.node.ObjectNode;
 
 /** Sorts the custom properties in the canonical text of a schema. Fields, symbols and defaults keep their order. */
 final class Normalizer {
@@ -23,7 +23,7 @@ final class Normalizer {
       JsonNode schema = SchemaPrecheck.JSON.readTree(canonicalText);
       sortType(schema);
       return SchemaPrecheck.JSON.writeValueAsString(schema);
-    } catch (JsonProcessingException e) {
+    } catch (JacksonException e) {
       throw new UncheckedIOException(e);
     }
   }
@@ -39,7 +39,7 @@ final class Normalizer {
       sortType(field.path("type"));
       sortProperties((ObjectNode) field, FIELD_ATTRIBUTES);
     }
-    boolean isEnum = object.path("type").asText().equals("enum");
+    boolean isEnum = object.path("type").asString().equals("enum");
     // The library prints the aliases of a type after its properties.
     JsonNode aliases = object.remove("aliases");
     sortProperties(object, isEnum ? ENUM_ATTRIBUTES : TYPE_ATTRIBUTES);

@@ -1,6 +1,5 @@
 package io.ottla.broker.registry.format.avro;
 
-import com.fasterxml.jackson.core.io.NumberInput;
 import io.ottla.broker.registry.format.InvalidPayloadException;
 import io.ottla.broker.registry.format.JsonMapping;
 import io.ottla.broker.registry.format.PayloadBudget;
@@ -15,6 +14,7 @@ import java.util.regex.Pattern;
 import org.apache.avro.Schema;
 import org.apache.avro.io.Encoder;
 import org.jspecify.annotations.Nullable;
+import tools.jackson.core.io.NumberInput;
 
 /** Converts JSON scalars to Avro. A number is converted exactly or rejected, unless its type is float or double. */
 final class ScalarEncoder {

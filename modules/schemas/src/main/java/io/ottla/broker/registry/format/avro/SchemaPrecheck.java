@@ -1,13 +1,8 @@
 package io.ottla.broker.registry.format.avro;
 
-import com.fasterxml.jackson.core.JsonLocation;
-import com.fasterxml.jackson.core.JsonParser;
-import com.fasterxml.jackson.core.JsonProcessingException;
-import com.fasterxml.jackson.core.json.JsonReadFeature;
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.json.JsonMapper;
 import io.ottla.broker.registry.format.InvalidSchemaException;
 import io.ottla.broker.registry.format.SchemaText;
+import io.ottla.formats.json.JsonDefaults;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.util.ArrayList;
@@ -17,6 +12,12 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import org.apache.avro.NameValidator;
+import tools.jackson.core.JacksonException;
+import tools.jackson.core.JsonParser;
+import tools.jackson.core.TokenStreamLocation;
+import tools.jackson.core.json.JsonReadFeature;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.json.JsonMapper;
 
 /**
  * Checks the names and limits of a schema before the library parses it. The library recurses along nested types, copies
@@ -25,7 +26,7 @@ import org.apache.avro.NameValidator;
  */
 final class SchemaPrecheck {
   /** Avro's parser accepts comments. */
-  static final JsonMapper JSON = JsonMapper.builder().enable(JsonReadFeature.ALLOW_JAVA_COMMENTS).build();
+  static final JsonMapper JSON = JsonDefaults.mapper().enable(JsonReadFeature.ALLOW_JAVA_COMMENTS).build();
   private static final Set<String> PRIMITIVES =
       Set.of("null", "boolean", "int", "long", "float", "double", "bytes", "string");
   /** A level of types takes up to four levels of JSON, and a default takes one more. */
@@ -80,7 +81,7 @@ final class SchemaPrecheck {
         if (++tokens > MAX_TOKENS) {
           throw tooComplex(MAX_TOKENS + " JSON tokens");
         }
-        int depth = parser.getParsingContext().getNestingDepth();
+        int depth = parser.streamReadContext().getNestingDepth();
         if (depth > MAX_JSON_DEPTH) {
           throw tooDeep();
         }
@@ -91,8 +92,8 @@ final class SchemaPrecheck {
       Node root = new Node();
       scan(JSON.readTree(text), "", root, 0);
       return root;
-    } catch (JsonProcessingException e) {
-      JsonLocation at = e.getLocation();
+    } catch (JacksonException e) {
+      TokenStreamLocation at = e.getLocation();
       throw invalid("it is not JSON" + (at == null ? "" : " at line " + at.getLineNr() + ", column " + at.getColumnNr())
           + ": " + e.getOriginalMessage());
     } catch (IOException e) {
@@ -105,12 +106,12 @@ final class SchemaPrecheck {
     if (++types > MAX_TYPES) {
       throw tooComplex(MAX_TYPES + " uses of types");
     }
-    if (type.isTextual() && !PRIMITIVES.contains(type.textValue())) {
-      owner.uses.add(new Use(fullName(type.textValue(), namespace), type.textValue(), depth));
+    if (type.isString() && !PRIMITIVES.contains(type.stringValue(null))) {
+      owner.uses.add(new Use(fullName(type.stringValue(null), namespace), type.stringValue(null), depth));
     } else if (type.isArray()) {
       type.forEach(branch -> scan(branch, namespace, owner, depth));
     } else {
-      switch (type.path("type").asText()) {
+      switch (type.path("type").asString()) {
         case "array" -> scanElement(type.path("items"), namespace, owner, depth + 1);
         case "map" -> scanElement(type.path("values"), namespace, owner, depth + 1);
         case "record", "error", "enum", "fixed" -> scanDefinition(type, namespace, owner, depth);
@@ -127,7 +128,7 @@ final class SchemaPrecheck {
 
   private void scanDefinition(JsonNode type, String enclosingNamespace, Node owner, int depth) {
     String name = fullName(text(type.path("name"), "a named type has no name"),
-        type.path("namespace").isTextual() ? type.path("namespace").textValue() : enclosingNamespace);
+        type.path("namespace").isString() ? type.path("namespace").stringValue(null) : enclosingNamespace);
     String namespace = name.substring(0, Math.max(0, name.lastIndexOf('.')));
     if (checksNames) {
       Arrays.stream(name.split("\\.", -1)).forEach(part -> checkName(part, name));
@@ -135,8 +136,8 @@ final class SchemaPrecheck {
     owner.uses.add(new Use(name, name, depth));
     // The library accepts a repeated definition if it is equal, and visits both.
     Node node = definitions.computeIfAbsent(name, _ -> new Node());
-    type.path("aliases").forEach(alias -> fullName(alias.asText(), namespace));
-    switch (type.path("type").asText()) {
+    type.path("aliases").forEach(alias -> fullName(alias.asString(), namespace));
+    switch (type.path("type").asString()) {
       case "enum" -> type.path("symbols")
           .forEach(symbol -> checkName(text(symbol, "a symbol of " + name + " is not a string"), name));
       case "fixed" -> {
@@ -152,10 +153,10 @@ final class SchemaPrecheck {
   }
 
   private static String text(JsonNode value, String problem) {
-    if (!value.isTextual()) {
+    if (!value.isString()) {
       throw invalid(problem);
     }
-    return value.textValue();
+    return value.stringValue(null);
   }
 
   private String fullName(String name, String namespace) {

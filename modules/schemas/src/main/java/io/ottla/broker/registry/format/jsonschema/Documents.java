@@ -1,6 +1,5 @@
 package io.ottla.broker.registry.format.jsonschema;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import io.ottla.broker.registry.format.InvalidSchemaException;
 import io.ottla.broker.registry.format.SchemaText;
 import io.ottla.broker.registry.format.compatibility.jsonschema.Location;
@@ -14,6 +13,7 @@ import java.util.SequencedMap;
 import java.util.Set;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
+import tools.jackson.databind.JsonNode;
 
 /** The symbol table of a schema and its references, which resolves {@code $ref}. It never fetches a document. */
 final class Documents {
@@ -89,7 +89,7 @@ final class Documents {
 
   private static String id(JsonNode schema, Draft draft) {
     JsonNode id = schema.path(draft == Draft.V4 ? "id" : "$id");
-    return id.isTextual() ? id.textValue() : "";
+    return id.isString() ? id.stringValue(null) : "";
   }
 
   /** Also searches unknown keywords, because a reference can point into them. */
@@ -106,7 +106,7 @@ final class Documents {
     for (Map.Entry<String, JsonNode> member : node.properties()) {
       Position child = child(schema, member.getKey());
       if (MAPS.contains(member.getKey())) {
-        member.getValue().fieldNames().forEachRemaining(name -> index(child(child, name)));
+        member.getValue().propertyNames().forEach(name -> index(child(child, name)));
       } else if (!DATA.contains(member.getKey())) {
         index(child);
       }
@@ -131,14 +131,14 @@ final class Documents {
 
   private void declareAnchors(Position schema) {
     JsonNode node = schema.node();
-    for (String name : List.of(Uris.fragment(id(node, schema.draft())), node.path("$anchor").asText(""),
-        node.path("$dynamicAnchor").asText(""))) {
+    for (String name : List.of(Uris.fragment(id(node, schema.draft())), node.path("$anchor").asString(""),
+        node.path("$dynamicAnchor").asString(""))) {
       if (!name.isEmpty()) {
         schema.resource().anchors.putIfAbsent(name, schema);
       }
     }
-    if (node.path("$dynamicAnchor").isTextual() || node.path("$recursiveAnchor").booleanValue()) {
-      String name = node.path("$dynamicAnchor").asText("");
+    if (node.path("$dynamicAnchor").isString() || node.path("$recursiveAnchor").booleanValue()) {
+      String name = node.path("$dynamicAnchor").asString("");
       schema.resource().dynamicAnchors.putIfAbsent(name, schema);
       dynamicAnchors.computeIfAbsent(name, _ -> new ArrayList<>()).add(schema);
     }

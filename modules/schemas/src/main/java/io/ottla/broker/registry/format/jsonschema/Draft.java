@@ -1,6 +1,6 @@
 package io.ottla.broker.registry.format.jsonschema;
 
-import com.fasterxml.jackson.databind.JsonNode;
+import tools.jackson.databind.JsonNode;
 
 /** The versions of JSON Schema, oldest first. */
 enum Draft {
@@ -12,7 +12,7 @@ enum Draft {
 
   /** Accepts the common misspellings of a meta-schema's URI. Any other URI means the fallback. */
   static Draft of(JsonNode schema, Draft fallback) {
-    String uri = schema.path("$schema").asText("");
+    String uri = schema.path("$schema").asString("");
     if (uri.contains("/draft-04/")) {
       return V4;
     } else if (uri.contains("/draft-06/")) {

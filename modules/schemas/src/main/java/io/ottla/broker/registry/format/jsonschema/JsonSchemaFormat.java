@@ -2,7 +2,6 @@ package io.ottla.broker.registry.format.jsonschema;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import io.ottla.broker.registry.format.InvalidSchemaException;
 import io.ottla.broker.registry.format.ParsedSchema;
 import io.ottla.broker.registry.format.SchemaFormat;
@@ -10,6 +9,7 @@ import io.ottla.broker.registry.format.SchemaText;
 import java.util.LinkedHashMap;
 import java.util.SequencedMap;
 import java.util.UUID;
+import tools.jackson.databind.JsonNode;
 
 /**
  * Parses JSON Schemas of the drafts 04 to 2020-12; the default is draft-07. Parsing does not compile a validator, so a
@@ -28,6 +28,6 @@ public final class JsonSchemaFormat implements SchemaFormat {
     references.forEach((name, document) -> trees.put(name, json.read(document, false)));
     Translator translator = new Translator(new Documents(tree, trees), strict,
         () -> UUID.nameUUIDFromBytes((canonical + references).getBytes(UTF_8)).toString());
-    return new ParsedJsonSchema(canonical, tree.path("title").textValue(), translator.translate());
+    return new ParsedJsonSchema(canonical, tree.path("title").stringValue(null), translator.translate());
   }
 }

@@ -2,7 +2,6 @@ package io.ottla.broker.registry.format.jsonschema;
 
 import static java.util.Objects.requireNonNull;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import io.ottla.broker.registry.format.compatibility.jsonschema.Constant;
 import io.ottla.broker.registry.format.compatibility.jsonschema.Constraint;
 import io.ottla.broker.registry.format.compatibility.jsonschema.Constraint.AllOf;
@@ -39,6 +38,7 @@ import java.util.TreeSet;
 import java.util.function.Predicate;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
+import tools.jackson.databind.JsonNode;
 
 /** Reads the keywords of one schema object, with the meaning that they have in its draft. */
 final class Keywords {
@@ -97,10 +97,10 @@ final class Keywords {
   }
 
   private void reference(String keyword) {
-    if (!expect(keyword, JsonNode::isTextual, "a string")) {
+    if (!expect(keyword, JsonNode::isString, "a string")) {
       return;
     }
-    String uri = get(keyword).textValue();
+    String uri = get(keyword).stringValue(null);
     Documents.Position target = documents.resolve(position, uri);
     if (target == null) {
       malformed(keyword, Location.shorten(uri) + " is neither in this schema nor in its references. Brokers never "
@@ -121,7 +121,7 @@ final class Keywords {
     if (expect("type", Keywords::isType, "the name of a JSON type, or an array of such names")) {
       Set<JsonType> types = EnumSet.noneOf(JsonType.class);
       for (JsonNode name : get("type").isArray() ? get("type") : List.of(get("type"))) {
-        types.addAll(requireNonNull(TYPES.get(name.textValue())));
+        types.addAll(requireNonNull(TYPES.get(name.stringValue(null))));
       }
       constraints.add(new Types(types));
     }
@@ -139,15 +139,15 @@ final class Keywords {
     if (expect("multipleOf", node -> node.isNumber() && node.decimalValue().signum() > 0, "a positive number")) {
       constraints.add(new MultipleOf(get("multipleOf").decimalValue()));
     }
-    if (expect("pattern", JsonNode::isTextual, "a string")) {
-      translator.addPattern(get("pattern").textValue());
-      constraints.add(new Matches(get("pattern").textValue()));
+    if (expect("pattern", JsonNode::isString, "a string")) {
+      translator.addPattern(get("pattern").stringValue(null));
+      constraints.add(new Matches(get("pattern").stringValue(null)));
     }
   }
 
   private static boolean isType(JsonNode node) {
-    return node.isArray() ? !node.isEmpty() && node.valueStream().allMatch(name -> name.isTextual() && isType(name))
-        : node.isTextual() && TYPES.containsKey(node.textValue());
+    return node.isArray() ? !node.isEmpty() && node.valueStream().allMatch(name -> name.isString() && isType(name))
+        : node.isString() && TYPES.containsKey(node.stringValue(null));
   }
 
   private void values() {
@@ -199,7 +199,7 @@ final class Keywords {
     for (String keyword : List.of("dependencies", "dependentRequired", "dependentSchemas")) {
       if (expect(keyword, JsonNode::isObject, "an object")) {
         Documents.Position all = documents.child(position, keyword);
-        all.node().fieldNames().forEachRemaining(name -> {
+        all.node().propertyNames().forEach(name -> {
           Documents.Position one = documents.child(all, name);
           schemas.merge(name,
               isNames(one.node()) ? Subschema.of(one.location(), List.of(required(one.node())))
@@ -214,11 +214,11 @@ final class Keywords {
   }
 
   private static boolean isNames(JsonNode node) {
-    return node.isArray() && node.valueStream().allMatch(JsonNode::isTextual);
+    return node.isArray() && node.valueStream().allMatch(JsonNode::isString);
   }
 
   private static Constraint required(JsonNode names) {
-    return new Required(new TreeSet<>(names.valueStream().map(JsonNode::textValue).toList()));
+    return new Required(new TreeSet<>(names.valueStream().map(JsonNode::stringValue).toList()));
   }
 
   private void arrays(Subschema owner) {

@@ -1,28 +1,28 @@
 package io.ottla.broker.registry.format.jsonschema;
 
-import com.fasterxml.jackson.core.JsonFactory;
-import com.fasterxml.jackson.core.JsonLocation;
-import com.fasterxml.jackson.core.JsonParser;
-import com.fasterxml.jackson.core.JsonProcessingException;
-import com.fasterxml.jackson.core.JsonToken;
-import com.fasterxml.jackson.core.exc.StreamConstraintsException;
-import com.fasterxml.jackson.databind.DeserializationFeature;
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.ObjectMapper;
-import com.fasterxml.jackson.databind.cfg.JsonNodeFeature;
-import com.fasterxml.jackson.databind.json.JsonMapper;
-import com.fasterxml.jackson.databind.node.ArrayNode;
-import com.fasterxml.jackson.databind.node.JsonNodeFactory;
-import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.ottla.broker.registry.format.InvalidSchemaException;
 import io.ottla.broker.registry.format.SchemaText;
 import io.ottla.broker.registry.format.compatibility.jsonschema.Constant;
 import io.ottla.broker.registry.format.compatibility.jsonschema.JsonType;
 import io.ottla.broker.registry.format.compatibility.jsonschema.SchemaPrinter;
+import io.ottla.formats.json.JsonDefaults;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.math.BigDecimal;
 import java.util.Map;
+import tools.jackson.core.JacksonException;
+import tools.jackson.core.JsonParser;
+import tools.jackson.core.JsonToken;
+import tools.jackson.core.TokenStreamLocation;
+import tools.jackson.core.exc.StreamConstraintsException;
+import tools.jackson.core.json.JsonFactory;
+import tools.jackson.databind.DeserializationFeature;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.ObjectMapper;
+import tools.jackson.databind.cfg.JsonNodeFeature;
+import tools.jackson.databind.node.ArrayNode;
+import tools.jackson.databind.node.JsonNodeFactory;
+import tools.jackson.databind.node.ObjectNode;
 
 /** Reads and prints the JSON of a schema and its references, within one limit on their total size. */
 final class SchemaJson {
@@ -31,8 +31,8 @@ final class SchemaJson {
   private static final int MAX_CHARACTERS = 4 * SchemaText.MAX_BYTES;
   private static final int MAX_DIGITS = 400;
   private static final int MAX_EXPONENT = 1_000;
-  private static final ObjectMapper MAPPER = JsonMapper
-      .builder(JsonFactory.builder().disable(JsonFactory.Feature.CANONICALIZE_FIELD_NAMES).build())
+  private static final ObjectMapper MAPPER = JsonDefaults
+      .mapper(JsonDefaults.factory().disable(JsonFactory.Feature.CANONICALIZE_PROPERTY_NAMES).build())
       .enable(DeserializationFeature.USE_BIG_DECIMAL_FOR_FLOATS, DeserializationFeature.FAIL_ON_TRAILING_TOKENS)
       .disable(JsonNodeFeature.STRIP_TRAILING_BIGDECIMAL_ZEROES).build();
 
@@ -50,8 +50,8 @@ final class SchemaJson {
       return MAPPER.readTree(text);
     } catch (StreamConstraintsException | NumberFormatException e) {
       throw InvalidSchemaException.tooLarge("The JSON Schema has a number or a name that is too large.");
-    } catch (JsonProcessingException e) {
-      JsonLocation at = e.getLocation();
+    } catch (JacksonException e) {
+      TokenStreamLocation at = e.getLocation();
       throw new InvalidSchemaException("The JSON Schema is not valid JSON"
           + (at == null ? "" : " at line " + at.getLineNr() + ", column " + at.getColumnNr()) + ": "
           + e.getOriginalMessage());
@@ -65,7 +65,7 @@ final class SchemaJson {
     try (JsonParser parser = MAPPER.createParser(text)) {
       parser.configure(JsonParser.Feature.STRICT_DUPLICATE_DETECTION, strict);
       for (JsonToken token = parser.nextToken(); token != null; token = parser.nextToken()) {
-        if (parser.getParsingContext().getNestingDepth() > SchemaText.MAX_DEPTH) {
+        if (parser.streamReadContext().getNestingDepth() > SchemaText.MAX_DEPTH) {
           throw InvalidSchemaException
               .tooLarge("The JSON Schema is nested more than " + SchemaText.MAX_DEPTH + " levels deep.");
         }
@@ -107,7 +107,7 @@ final class SchemaJson {
     String json = append(value, new StringBuilder()).toString();
     return switch (value.getNodeType()) {
       case NUMBER -> new Constant(isInteger(value) ? JsonType.INTEGER : JsonType.FRACTION, json, value.decimalValue());
-      case STRING -> new Constant(JsonType.STRING, json, value.textValue());
+      case STRING -> new Constant(JsonType.STRING, json, value.stringValue(null));
       case BOOLEAN -> new Constant(JsonType.BOOLEAN, json, null);
       case ARRAY -> new Constant(JsonType.ARRAY, json, null);
       case OBJECT -> new Constant(JsonType.OBJECT, json, null);
@@ -123,8 +123,8 @@ final class SchemaJson {
   private static StringBuilder append(JsonNode value, StringBuilder text) {
     if (value.isNumber()) {
       return text.append(SchemaPrinter.number(value.decimalValue()));
-    } else if (!value.isContainerNode()) {
-      return text.append(value.isTextual() ? SchemaPrinter.quote(value.textValue()) : value.asText());
+    } else if (!value.isContainer()) {
+      return text.append(value.isString() ? SchemaPrinter.quote(value.stringValue(null)) : value.asString());
     }
     text.append(value.isArray() ? '[' : '{');
     if (value.isArray()) {

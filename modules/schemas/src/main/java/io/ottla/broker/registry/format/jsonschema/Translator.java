@@ -2,7 +2,6 @@ package io.ottla.broker.registry.format.jsonschema;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import io.ottla.broker.registry.format.InvalidSchemaException;
 import io.ottla.broker.registry.format.compatibility.jsonschema.Constraint;
 import io.ottla.broker.registry.format.compatibility.jsonschema.Constraint.AllOf;
@@ -25,6 +24,7 @@ import java.util.UUID;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
+import tools.jackson.databind.JsonNode;
 
 /**
  * Translates the documents of any draft to a graph of {@link Subschema}s. It uses a work list, because a chain of

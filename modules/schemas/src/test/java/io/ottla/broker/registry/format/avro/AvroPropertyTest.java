@@ -3,8 +3,6 @@ package io.ottla.broker.registry.format.avro;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import com.fasterxml.jackson.core.JsonParseException;
-import com.fasterxml.jackson.core.StreamReadFeature;
 import io.ottla.broker.registry.format.Incompatibility;
 import io.ottla.broker.registry.format.InvalidPayloadException;
 import io.ottla.broker.registry.format.JsonMapping;
@@ -29,6 +27,8 @@ import org.apache.avro.io.EncoderFactory;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import tools.jackson.core.StreamReadFeature;
+import tools.jackson.core.exc.StreamReadException;
 
 /** Checks random schemas and values, with Apache Avro's writer, reader and compatibility check as oracles. */
 class AvroPropertyTest {
@@ -153,7 +153,7 @@ class AvroPropertyTest {
     try {
       SchemaPrecheck.JSON.reader().with(StreamReadFeature.STRICT_DUPLICATE_DETECTION).readTree(json);
       return false;
-    } catch (JsonParseException e) {
+    } catch (StreamReadException e) {
       assertThat(e).hasMessageContaining("Duplicate field");
       return true;
     }

@@ -9,9 +9,6 @@ import static io.ottla.broker.registry.format.protobuf.Protos.validate;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.ObjectMapper;
-import com.fasterxml.jackson.databind.node.ObjectNode;
 import com.google.protobuf.Any;
 import com.google.protobuf.ByteString;
 import com.google.protobuf.Descriptors.Descriptor;
@@ -24,6 +21,7 @@ import io.ottla.broker.registry.format.InvalidPayloadException;
 import io.ottla.broker.registry.format.JsonMapping;
 import io.ottla.broker.registry.format.PayloadCodec;
 import io.ottla.broker.registry.format.protobuf.codec.MessageTypes;
+import io.ottla.formats.json.JsonDefaults;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.util.HexFormat;
@@ -33,9 +31,12 @@ import org.assertj.core.api.ThrowableAssert.ThrowingCallable;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.ObjectMapper;
+import tools.jackson.databind.node.ObjectNode;
 
 final class ProtobufCodecTest {
-  private static final ObjectMapper JSON = new ObjectMapper();
+  private static final ObjectMapper JSON = JsonDefaults.mapper().build();
   private static final ProtobufSchema SCHEMA = parse(PROTO3 + """
       import "google/protobuf/any.proto"; import "google/protobuf/struct.proto";
       import "google/protobuf/timestamp.proto"; import "google/protobuf/duration.proto";

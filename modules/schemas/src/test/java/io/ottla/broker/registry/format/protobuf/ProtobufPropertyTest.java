@@ -7,7 +7,6 @@ import static io.ottla.broker.registry.format.protobuf.Protos.validate;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import com.fasterxml.jackson.databind.ObjectMapper;
 import com.google.protobuf.Descriptors.Descriptor;
 import com.google.protobuf.Descriptors.FieldDescriptor;
 import com.google.protobuf.Descriptors.FieldDescriptor.JavaType;
@@ -16,6 +15,7 @@ import io.ottla.broker.registry.format.InvalidPayloadException;
 import io.ottla.broker.registry.format.InvalidSchemaException;
 import io.ottla.broker.registry.format.JsonMapping;
 import io.ottla.broker.registry.format.PayloadCodec;
+import io.ottla.formats.json.JsonDefaults;
 import io.ottla.seeds.SeedRange;
 import java.io.IOException;
 import java.util.Arrays;
@@ -26,11 +26,12 @@ import java.util.Random;
 import java.util.concurrent.atomic.LongAdder;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import tools.jackson.databind.ObjectMapper;
 
 /** Random schemas and values. */
 final class ProtobufPropertyTest {
   private static final SeedRange SEEDS = SeedRange.configured();
-  private static final ObjectMapper JSON = new ObjectMapper();
+  private static final ObjectMapper JSON = JsonDefaults.mapper().build();
 
   @Tag("simulation")
   @Test

@@ -1,8 +1,5 @@
 package io.ottla.broker.http.api.records.produce.v3;
 
-import com.fasterxml.jackson.core.JsonParser;
-import com.fasterxml.jackson.core.JsonToken;
-import com.fasterxml.jackson.databind.ObjectMapper;
 import io.ottla.broker.http.api.ApiFilter;
 import io.ottla.broker.http.api.BodyReader;
 import io.ottla.broker.http.api.GuardHeaders;
@@ -45,6 +42,9 @@ import org.springframework.web.bind.annotation.PostMapping;
 import org.springframework.web.bind.annotation.RequestMapping;
 import org.springframework.web.bind.annotation.ResponseStatus;
 import org.springframework.web.bind.annotation.RestController;
+import tools.jackson.core.JsonParser;
+import tools.jackson.core.JsonToken;
+import tools.jackson.databind.ObjectMapper;
 
 /**
  * The v3 controller that produces records, as a stream or as a batch. For speed, both routes parse their bodies without
@@ -196,7 +196,7 @@ public final class ProduceRecordsController {
       throw ErrorCode.MALFORMED_BODY.exception("The request body must be an object with 'entries'.");
     }
     List<RecordDocument> entries = new ArrayList<>();
-    for (String name = first == null ? null : json.nextFieldName(); name != null; name = json.nextFieldName()) {
+    for (String name = first == null ? null : json.nextName(); name != null; name = json.nextName()) {
       JsonToken token = json.nextToken();
       if (!name.equals("entries") || (token != JsonToken.START_ARRAY && token != JsonToken.VALUE_NULL)) {
         throw ErrorCode.MALFORMED_BODY.exception("The request body must have exactly one field, the array 'entries'.");

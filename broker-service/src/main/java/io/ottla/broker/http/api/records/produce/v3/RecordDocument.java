@@ -1,6 +1,5 @@
 package io.ottla.broker.http.api.records.produce.v3;
 
-import com.fasterxml.jackson.core.JsonToken;
 import io.ottla.broker.http.api.JsonInput;
 import io.ottla.broker.http.api.records.produce.CompactJson;
 import io.ottla.broker.http.api.records.produce.HeaderFields;
@@ -22,6 +21,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
+import tools.jackson.core.JsonToken;
 
 /**
  * One parsed JSON object of a v3 produce request. An invalid field rejects only this record.
@@ -95,7 +95,7 @@ record RecordDocument(@Nullable String id, Part key, Part value, @Nullable Produ
         throw rejected(excerpt(json) + " must be an object.");
       }
       Map<String, byte[]> members = new LinkedHashMap<>();
-      for (String name = parser.nextFieldName(); name != null; name = parser.nextFieldName()) {
+      for (String name = parser.nextName(); name != null; name = parser.nextName()) {
         parser.nextToken();
         members.put(name, CompactJson.take(parser, json));
       }

@@ -1,6 +1,5 @@
 package io.ottla.broker.http.api.records.produce.v3;
 
-import com.fasterxml.jackson.databind.ObjectMapper;
 import io.ottla.broker.http.api.ApiFilter;
 import io.ottla.broker.security.AccessCheck;
 import io.ottla.common.error.ErrorCode;
@@ -25,6 +24,7 @@ import java.util.zip.ZipException;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
+import tools.jackson.databind.ObjectMapper;
 
 /**
  * A producer-consumer pipeline for one streaming request. The request's thread parses records. A second thread

@@ -4,14 +4,10 @@ import static com.google.protobuf.Descriptors.FieldDescriptor.JavaType.MESSAGE;
 import static io.ottla.broker.registry.format.protobuf.codec.JsonForm.TYPE_MEMBER;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
-import com.fasterxml.jackson.core.JsonFactory;
-import com.fasterxml.jackson.core.JsonParser;
-import com.fasterxml.jackson.core.JsonProcessingException;
-import com.fasterxml.jackson.core.JsonToken;
-import com.fasterxml.jackson.core.StreamReadConstraints;
 import com.google.protobuf.Descriptors.OneofDescriptor;
 import io.ottla.broker.registry.format.InvalidPayloadException;
 import io.ottla.broker.registry.format.PayloadBudget;
+import io.ottla.formats.json.JsonDefaults;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.ByteBuffer;
@@ -21,6 +17,11 @@ import java.util.HashSet;
 import java.util.Map;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
+import tools.jackson.core.JacksonException;
+import tools.jackson.core.JsonParser;
+import tools.jackson.core.JsonToken;
+import tools.jackson.core.ObjectReadContext;
+import tools.jackson.core.json.JsonFactory;
 
 /**
  * A streaming pass over a JSON value, which checks it and charges the cost of {@code JsonFormat}'s parser. That parser
@@ -30,8 +31,8 @@ import org.jspecify.annotations.Nullable;
  */
 final class JsonCheck {
   /** Jackson's shared table of names would retain the keys of maps, which clients choose. */
-  private static final JsonFactory JSON = JsonFactory.builder().disable(JsonFactory.Feature.CANONICALIZE_FIELD_NAMES)
-      .streamReadConstraints(StreamReadConstraints.builder().maxNameLength(Integer.MAX_VALUE).build()).build();
+  private static final JsonFactory JSON = JsonDefaults.factory().disable(JsonFactory.Feature.CANONICALIZE_PROPERTY_NAMES)
+      .streamReadConstraints(JsonDefaults.readLimits().maxNameLength(Integer.MAX_VALUE).build()).build();
   /** The copies of the text and of its strings, with up to two bytes per character. */
   private static final int BYTES_PER_JSON_BYTE = 10;
   /** A node of Gson's tree, and the value in the message. */
@@ -66,7 +67,7 @@ final class JsonCheck {
     if (UTF_8.newDecoder().decode(utf8.duplicate(), json, true).isError()) {
       throw new InvalidPayloadException("", "it is not valid UTF-8");
     }
-    try (JsonParser in = JSON.createParser(json.array(), 0, json.flip().limit())) {
+    try (JsonParser in = JSON.createParser(ObjectReadContext.empty(), json.array(), 0, json.flip().limit())) {
       if (in.nextToken() == null) {
         throw new InvalidPayloadException("", "it is empty, which is not valid JSON");
       }
@@ -77,7 +78,7 @@ final class JsonCheck {
       }
       check.copyUpTo(json.limit());
       return check.checked.toString();
-    } catch (JsonProcessingException e) {
+    } catch (JacksonException e) {
       throw new InvalidPayloadException("", "it is not valid JSON: " + e.getOriginalMessage());
     } catch (IOException e) {
       throw new UncheckedIOException(e);
@@ -92,7 +93,7 @@ final class JsonCheck {
       case TIMESTAMP -> JsonScalars.checkTimestamp(in);
       case DURATION -> JsonScalars.checkDuration(in);
       case FIELD_MASK -> {
-        budget.allocate((long) BYTES_PER_VALUE * in.getTextLength());
+        budget.allocate((long) BYTES_PER_VALUE * in.getStringLength());
         JsonScalars.checkFieldMask(in);
       }
       case VALUE -> dynamicValue(type, depth);
@@ -112,7 +113,7 @@ final class JsonCheck {
     Map<Field, Boolean> isSet = new HashMap<>();
     Map<OneofDescriptor, Field> oneofs = new HashMap<>();
     boolean expectsType = isInAny;
-    for (String name = in.nextFieldName(); name != null; name = in.nextFieldName()) {
+    for (String name = in.nextName(); name != null; name = in.nextName()) {
       budget.spend(type.stepsPerValue);
       budget.allocate(BYTES_PER_MEMBER);
       JsonToken token = in.nextToken();
@@ -175,7 +176,7 @@ final class JsonCheck {
   private void map(MessageType entry, int depth) throws IOException {
     expect(JsonToken.START_OBJECT, "an object");
     Set<String> keys = new HashSet<>();
-    for (String key = in.nextFieldName(); key != null; key = in.nextFieldName()) {
+    for (String key = in.nextName(); key != null; key = in.nextName()) {
       in.nextToken();
       try {
         enter(entry, depth);
@@ -205,7 +206,7 @@ final class JsonCheck {
   }
 
   private void replaceToken(String replacement) throws IOException {
-    budget.allocate((long) BYTES_PER_JSON_BYTE * Math.max(0, replacement.length() - in.getTextLength()));
+    budget.allocate((long) BYTES_PER_JSON_BYTE * Math.max(0, replacement.length() - in.getStringLength()));
     copyUpTo((int) in.currentTokenLocation().getCharOffset());
     checked.append(replacement);
     copied = (int) in.currentLocation().getCharOffset();
@@ -249,15 +250,15 @@ final class JsonCheck {
   /** Looks ahead with a second parser, because "@type" can follow the members that it explains. */
   private @Nullable String findTypeUrl() throws IOException {
     int start = (int) in.currentTokenLocation().getCharOffset();
-    try (JsonParser ahead = JSON.createParser(json.array(), start, json.limit() - start)) {
+    try (JsonParser ahead = JSON.createParser(ObjectReadContext.empty(), json.array(), start, json.limit() - start)) {
       ahead.nextToken();
       String name;
-      while ((name = ahead.nextFieldName()) != null && !name.equals(TYPE_MEMBER)) {
+      while ((name = ahead.nextName()) != null && !name.equals(TYPE_MEMBER)) {
         ahead.nextToken();
         ahead.skipChildren();
       }
       budget.spend(10 + ahead.currentLocation().getCharOffset() / 8);
-      return name == null ? null : ahead.nextTextValue();
+      return name == null ? null : ahead.nextStringValue();
     }
   }
 
@@ -265,7 +266,7 @@ final class JsonCheck {
   private void valueOfAny(MessageType content, int depth) throws IOException {
     budget.allocate(2L * (BYTES_PER_MEMBER + BYTES_PER_VALUE));
     Set<String> expected = new HashSet<>(Set.of(TYPE_MEMBER, "value"));
-    for (String name = in.nextFieldName(); name != null; name = in.nextFieldName()) {
+    for (String name = in.nextName(); name != null; name = in.nextName()) {
       in.nextToken();
       try {
         if (!expected.remove(name)) {

@@ -4,8 +4,6 @@ import static com.google.protobuf.Descriptors.FieldDescriptor.Type.BOOL;
 import static com.google.protobuf.Descriptors.FieldDescriptor.Type.FLOAT;
 import static com.google.protobuf.Descriptors.FieldDescriptor.Type.STRING;
 
-import com.fasterxml.jackson.core.JsonParser;
-import com.fasterxml.jackson.core.JsonToken;
 import com.google.protobuf.util.Durations;
 import com.google.protobuf.util.FieldMaskUtil;
 import com.google.protobuf.util.Timestamps;
@@ -21,6 +19,8 @@ import java.util.Base64;
 import java.util.Set;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
+import tools.jackson.core.JsonParser;
+import tools.jackson.core.JsonToken;
 
 /**
  * Checks the parser's current token as a scalar of Protobuf. {@code JsonFormat} would silently turn 7 into "7", a lone
@@ -82,7 +82,7 @@ final class JsonScalars {
     if (!in.currentToken().isNumeric() && in.currentToken() != JsonToken.VALUE_STRING) {
       throw expected("a value of the type " + field.typeName(), in);
     }
-    return in.getText();
+    return in.getString();
   }
 
   private static @Nullable String enumNumber(Field field, String text) {
@@ -136,7 +136,7 @@ final class JsonScalars {
    * that the library must get instead of the token, because Gson reads some long numbers as strings.
    */
   static String checkDynamicNumber(Field field, JsonParser in) throws IOException {
-    double value = floatingPoint(field, in.getText());
+    double value = floatingPoint(field, in.getString());
     if (in.currentToken() == JsonToken.VALUE_NUMBER_INT) {
       BigDecimal integer = in.getDecimalValue();
       require(integer.compareTo(new BigDecimal(value)) == 0 || integer.compareTo(BigDecimal.valueOf(value)) == 0,
@@ -165,7 +165,7 @@ final class JsonScalars {
     if (in.currentToken() != JsonToken.VALUE_STRING) {
       throw expected("a string", in);
     }
-    String text = in.getText();
+    String text = in.getString();
     checkText(text);
     return text;
   }

@@ -1,0 +1,18 @@
+package io.ottla.formats.json;
+
+import java.io.IOException;
+import tools.jackson.core.JacksonException;
+import tools.jackson.core.exc.JacksonIOException;
+
+/** Jackson's exceptions are unchecked. A codec converts them, so that the compiler makes its callers handle them. */
+public final class JsonFailure {
+  private JsonFailure() {
+  }
+
+  /** Returns the stream's own exception if the stream has failed, and otherwise one that describes the bad JSON. */
+  public static IOException checked(JacksonException failure) {
+    return failure instanceof JacksonIOException stream
+        ? stream.getCause()
+        : new IOException(failure.getMessage(), failure);
+  }
+}
