@@ -26,6 +26,7 @@ import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Configuration;
 import org.springframework.context.annotation.Import;
 import org.springframework.http.server.ServletServerHttpRequest;
+import tools.jackson.databind.module.SimpleModule;
 
 /** Serves the OpenAPI document at {@code /openapi} and Swagger UI at {@code /swagger-ui.html}. */
 @Configuration(proxyBeanMethods = false)
@@ -85,8 +86,9 @@ class ClientApiDocumentation {
 
   /** Sorts the operations of a path in the order in which a user tries them: create, read, change, delete. */
   @Bean
-  SmartInitializingSingleton orderedOperations(ObjectMapperProvider mappers) {
-    return () -> mappers.jsonMapper().addMixIn(PathItem.class, CrudOrder.class);
+  SmartInitializingSingleton orderedOperations() {
+    return () -> ObjectMapperProvider
+        .registerModules(new SimpleModule("crud-order").setMixInAnnotation(PathItem.class, CrudOrder.class));
   }
 
   @JsonPropertyOrder({"post", "get", "put", "patch", "delete"})

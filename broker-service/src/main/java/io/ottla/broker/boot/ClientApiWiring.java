@@ -3,6 +3,7 @@ package io.ottla.broker.boot;
 import io.micrometer.core.instrument.MeterRegistry;
 import io.ottla.broker.http.api.AdmissionFilter;
 import io.ottla.broker.http.api.ApiFilter;
+import io.ottla.broker.http.api.ApiJson;
 import io.ottla.broker.http.api.AuthenticationFilter;
 import io.ottla.broker.http.api.ClientListener;
 import io.ottla.broker.http.api.CrossOriginFilter;
@@ -50,6 +51,7 @@ import org.springframework.context.annotation.Import;
 import org.springframework.context.annotation.PropertySource;
 import org.springframework.core.Ordered;
 import org.springframework.util.function.SingletonSupplier;
+import tools.jackson.databind.json.JsonMapper;
 
 /**
  * Spring configuration of the broker's REST API: the REST controllers, which call the facades, and the filters and
@@ -70,6 +72,11 @@ import org.springframework.util.function.SingletonSupplier;
     BodyProduceController.class, RawRecordController.class, TransactionsController.class,
     BackupPointsController.class, BackupPointFacade.class})
 public class ClientApiWiring {
+  @Bean
+  JsonMapper apiJson() {
+    return ApiJson.mapper().build();
+  }
+
   @Bean
   StartedInterceptor startedInterceptor(BrokerView view, Access access) {
     return new StartedInterceptor(view,

@@ -1,13 +1,13 @@
 package io.ottla.broker.boot;
 
 import io.github.resilience4j.circuitbreaker.CircuitBreakerRegistry;
+import io.github.resilience4j.micrometer.tagged.TaggedCircuitBreakerMetrics;
+import io.github.resilience4j.micrometer.tagged.TaggedRetryMetrics;
 import io.github.resilience4j.retry.Retry;
 import io.github.resilience4j.retry.RetryRegistry;
 import io.github.resilience4j.springboot3.circuitbreaker.autoconfigure.CircuitBreakerAutoConfiguration;
-import io.github.resilience4j.springboot3.circuitbreaker.autoconfigure.CircuitBreakerMetricsAutoConfiguration;
-import io.github.resilience4j.springboot3.circuitbreaker.autoconfigure.CircuitBreakersHealthIndicatorAutoConfiguration;
 import io.github.resilience4j.springboot3.retry.autoconfigure.RetryAutoConfiguration;
-import io.github.resilience4j.springboot3.retry.autoconfigure.RetryMetricsAutoConfiguration;
+import io.micrometer.core.instrument.binder.MeterBinder;
 import io.ottla.broker.http.outbound.ControllerResilience;
 import io.ottla.common.time.MonotonicClock;
 import org.springframework.boot.autoconfigure.ImportAutoConfiguration;
@@ -17,12 +17,13 @@ import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Configuration;
 import org.springframework.context.annotation.PropertySource;
 
-/** Configures circuit breakers and retries from {@code resilience4j.*}, with health checks and metrics. */
+/**
+ * Configures circuit breakers and retries from {@code resilience4j.*}. The library's own auto-configurations of metrics
+ * and health checks do nothing on Spring Boot 4, so this class declares both.
+ */
 @Configuration(proxyBeanMethods = false)
 @PropertySource("classpath:io/ottla/broker/boot/resilience.properties")
-@ImportAutoConfiguration({CircuitBreakerAutoConfiguration.class, CircuitBreakerMetricsAutoConfiguration.class,
-    CircuitBreakersHealthIndicatorAutoConfiguration.class, RetryAutoConfiguration.class,
-    RetryMetricsAutoConfiguration.class})
+@ImportAutoConfiguration({CircuitBreakerAutoConfiguration.class, RetryAutoConfiguration.class})
 public class ResilienceWiring {
   @Bean
   ControllerResilience controllerResilience(CircuitBreakerRegistry breakers, RetryRegistry retries,
@@ -30,7 +31,21 @@ public class ResilienceWiring {
     return new ControllerResilience(breakers, retries, clock);
   }
 
-  /** Resilience4j has a health indicator for circuit breakers, but none for retries. */
+  @Bean
+  MeterBinder circuitBreakerMetrics(CircuitBreakerRegistry breakers) {
+    return TaggedCircuitBreakerMetrics.ofCircuitBreakerRegistry(breakers);
+  }
+
+  @Bean
+  MeterBinder retryMetrics(RetryRegistry retries) {
+    return TaggedRetryMetrics.ofRetryRegistry(retries);
+  }
+
+  @Bean
+  HealthIndicator circuitBreakersHealthIndicator(CircuitBreakerRegistry breakers) {
+    return new CircuitBreakersHealth(breakers);
+  }
+
   @Bean
   HealthIndicator retriesHealthIndicator(ControllerResilience resilience) {
     return () -> {

@@ -8,7 +8,7 @@ import jakarta.servlet.http.HttpServletResponse;
 import java.io.IOException;
 import java.util.Map;
 import org.springframework.beans.factory.ObjectProvider;
-import org.springframework.boot.actuate.health.HealthComponent;
+import org.springframework.boot.health.actuate.endpoint.HealthDescriptor;
 import org.springframework.boot.health.actuate.endpoint.HealthEndpoint;
 import org.springframework.boot.health.actuate.endpoint.HttpCodeStatusMapper;
 import org.springframework.boot.health.contributor.Status;
@@ -37,7 +37,7 @@ final class StatusOnlyProbes extends HttpFilter {
       chain.doFilter(request, response);
       return;
     }
-    HealthComponent result = health.getObject().healthForPath(group);
+    HealthDescriptor result = health.getObject().healthForPath(group);
     Status status = result == null ? Status.DOWN : result.getStatus();
     response.setStatus(httpStatus.getObject().getStatusCode(status));
     response.setContentType(MediaType.APPLICATION_JSON_VALUE);

@@ -2,13 +2,13 @@ package io.ottla.broker.checkpoint;
 
 import io.ottla.common.wire.WireJson;
 import java.io.IOException;
-import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
 import java.util.Locale;
 import java.util.Set;
 import java.util.zip.CRC32C;
 import org.jspecify.annotations.Nullable;
+import tools.jackson.core.JacksonException;
 import tools.jackson.core.JsonParser;
 import tools.jackson.core.JsonToken;
 import tools.jackson.databind.JsonNode;
@@ -61,11 +61,7 @@ final class CheckpointJson {
   }
 
   static JsonNode unpack(JsonNode packed) {
-    try {
-      return JSON.readTree(text(packed));
-    } catch (IOException e) {
-      throw new UncheckedIOException(e);
-    }
+    return JSON.readTree(text(packed));
   }
 
   /** Returns a text field of a packed object without building its tree, or an empty string. */
@@ -80,8 +76,6 @@ final class CheckpointJson {
         parser.skipChildren();
       }
       return "";
-    } catch (IOException e) {
-      throw new UncheckedIOException(e);
     }
   }
 
@@ -114,10 +108,10 @@ final class CheckpointJson {
             list.add(readPacked(parser, bytes));
           }
         } else {
-          checkpoint.set(field, field.equals(REGISTRY) ? readPacked(parser, bytes) : JSON.<JsonNode>readTree(parser));
+          checkpoint.set(field, field.equals(REGISTRY) ? readPacked(parser, bytes) : JSON.readTree(parser));
         }
       }
-    } catch (IOException e) {
+    } catch (IOException | JacksonException e) {
       return null;
     }
     return checkpoint.without("crc32c");

@@ -51,10 +51,10 @@ public final class TomcatListener {
       connector.setThrowOnFailure(true);
       connector.setPort(listener.port());
       connector.setProperty("address", listener.host());
-      factory.getTomcatProtocolHandlerCustomizers().forEach(one -> customize(one, connector.getProtocolHandler()));
-      factory.getTomcatConnectorCustomizers().forEach(one -> one.customize(connector));
+      factory.getProtocolHandlerCustomizers().forEach(one -> customize(one, connector.getProtocolHandler()));
+      factory.getConnectorCustomizers().forEach(one -> one.customize(connector));
       prepare.accept(connector, listener);
-      factory.addAdditionalTomcatConnectors(connector);
+      factory.addAdditionalConnectors(connector);
     }
     factory.addConnectorCustomizers(connector -> prepare.accept(connector, listeners.getFirst()));
   }

@@ -1,35 +1,30 @@
 package io.ottla.common.wire;
 
 import io.ottla.formats.json.JsonDefaults;
+import io.ottla.formats.json.JsonFailure;
 import java.io.IOException;
 import tools.jackson.core.JacksonException;
 import tools.jackson.databind.DeserializationFeature;
-import tools.jackson.databind.ObjectMapper;
-import tools.jackson.databind.SerializationFeature;
+import tools.jackson.databind.json.JsonMapper;
 
 /**
  * The JSON codec for requests and responses between nodes. Unknown fields are ignored, so that a newer node can
  * communicate with an older node. This class is thread-safe.
  */
 public final class WireJson {
-  private static final ObjectMapper MAPPER = JsonDefaults.mapper().build()
-      .disable(DeserializationFeature.FAIL_ON_UNKNOWN_PROPERTIES)
-      .disable(SerializationFeature.FAIL_ON_EMPTY_BEANS);
+  private static final JsonMapper MAPPER =
+      JsonDefaults.mapper().disable(DeserializationFeature.FAIL_ON_UNKNOWN_PROPERTIES).build();
 
   private WireJson() {
   }
 
   /** Returns the underlying mapper, for streaming and tree access. */
-  public static ObjectMapper mapper() {
+  public static JsonMapper mapper() {
     return MAPPER;
   }
 
   public static byte[] write(Object value) {
-    try {
-      return MAPPER.writeValueAsBytes(value);
-    } catch (JacksonException e) {
-      throw new IllegalStateException("wire record " + value.getClass().getSimpleName() + " cannot be written", e);
-    }
+    return MAPPER.writeValueAsBytes(value);
   }
 
   /** Throws {@link IOException} if the bytes are not a valid message of the given type. */
@@ -38,10 +33,14 @@ public final class WireJson {
   }
 
   public static <T> T read(byte[] bytes, int offset, int length, Class<T> type) throws IOException {
-    T value = MAPPER.readValue(bytes, offset, length, type);
-    if (value == null) {
-      throw new IOException("empty body where " + type.getSimpleName() + " was expected");
+    try {
+      T value = MAPPER.readValue(bytes, offset, length, type);
+      if (value == null) {
+        throw new IOException("empty body where " + type.getSimpleName() + " was expected");
+      }
+      return value;
+    } catch (JacksonException e) {
+      throw JsonFailure.checked(e);
     }
-    return value;
   }
 }

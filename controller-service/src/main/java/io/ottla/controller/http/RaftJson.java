@@ -17,8 +17,12 @@ import java.util.List;
 import java.util.UUID;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
+import tools.jackson.core.JacksonException;
 import tools.jackson.databind.DeserializationFeature;
 import tools.jackson.databind.ObjectMapper;
+import tools.jackson.databind.cfg.MapperConfig;
+import tools.jackson.databind.introspect.AnnotatedMember;
+import tools.jackson.databind.introspect.JacksonAnnotationIntrospector;
 import tools.jackson.databind.node.ObjectNode;
 
 /**
@@ -26,8 +30,17 @@ import tools.jackson.databind.node.ObjectNode;
  * never an invalid message.
  */
 public final class RaftJson {
-  private static final ObjectMapper MAPPER = WireJson.mapper().copy()
-      .enable(DeserializationFeature.FAIL_ON_NULL_FOR_PRIMITIVES); // a missing term must not be read as term 0
+  private static final ObjectMapper MAPPER = WireJson.mapper().rebuild()
+      .enable(DeserializationFeature.FAIL_ON_NULL_FOR_PRIMITIVES).annotationIntrospector(new RequiredPrimitives())
+      .build();
+
+  /** A missing term must not be read as term 0. */
+  private static final class RequiredPrimitives extends JacksonAnnotationIntrospector {
+    @Override
+    public Boolean hasRequiredMarker(MapperConfig<?> config, AnnotatedMember member) {
+      return member.getRawType().isPrimitive();
+    }
+  }
 
   /** The union of the fields of all request types. Each type uses only some of them. */
   private record Request(String clusterId, int fromId, UUID fromDirectoryId, int toId, UUID toDirectoryId, long term,
@@ -243,13 +256,13 @@ public final class RaftJson {
   }
 
   private static <W, M> M read(byte[] body, Class<W> type, Function<W, M> toMessage) throws IOException {
-    W fields = MAPPER.readValue(body, type);
-    if (fields == null) {
-      throw new IOException("empty message");
-    }
     try {
+      W fields = MAPPER.readValue(body, type);
+      if (fields == null) {
+        throw new IOException("empty message");
+      }
       return toMessage.apply(fields);
-    } catch (IllegalArgumentException e) {
+    } catch (JacksonException | IllegalArgumentException e) {
       throw new IOException("invalid Raft message: " + e.getMessage(), e);
     }
   }

@@ -9,11 +9,12 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Objects;
 import java.util.Set;
+import java.util.regex.MatchResult;
+import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 import org.springframework.http.InvalidMediaTypeException;
 import org.springframework.http.MediaType;
-import org.springframework.util.MimeTypeUtils;
 
 /**
  * Content negotiation for the {@code Accept} header. Unlike Spring, this class treats {@code application/json} and
@@ -33,6 +34,8 @@ public final class Accept {
 
   /** Spring's own limit. Further entries are ignored, because each invalid entry costs an exception. */
   private static final int MAX_RANGES = 50;
+  /** An entry of the header, which ends at a comma that is not in a quoted parameter. */
+  private static final Pattern ENTRY = Pattern.compile("(?:[^,\"]++|\"(?:[^\"\\\\]++|\\\\.)*+\"?)++");
 
   private Accept() {
   }
@@ -231,8 +234,8 @@ public final class Accept {
 
   /** Parses the header into media ranges, in the order in which the client sent them. */
   private static List<Range> ranges(String header) {
-    return MimeTypeUtils.tokenize(header.toLowerCase(Locale.ROOT)).stream().limit(MAX_RANGES).map(Accept::range)
-        .filter(Objects::nonNull).toList();
+    return ENTRY.matcher(header.toLowerCase(Locale.ROOT)).results().limit(MAX_RANGES).map(MatchResult::group)
+        .map(Accept::range).filter(Objects::nonNull).toList();
   }
 
   /** Returns null for an invalid entry. Omits the parameters, except for the one that marks text as NDJSON. */

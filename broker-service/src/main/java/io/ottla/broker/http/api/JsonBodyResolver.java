@@ -1,10 +1,7 @@
 package io.ottla.broker.http.api;
 
-import com.fasterxml.jackson.datatype.jdk8.Jdk8Module;
 import io.ottla.common.error.ErrorCode;
-import io.ottla.formats.json.JsonDefaults;
 import jakarta.servlet.http.HttpServletRequest;
-import java.io.IOException;
 import java.util.Objects;
 import java.util.Set;
 import java.util.TreeSet;
@@ -23,7 +20,6 @@ import tools.jackson.core.util.JsonParserDelegate;
 import tools.jackson.databind.DeserializationFeature;
 import tools.jackson.databind.MapperFeature;
 import tools.jackson.databind.ObjectMapper;
-import tools.jackson.databind.PropertyNamingStrategies;
 import tools.jackson.databind.cfg.CoercionAction;
 import tools.jackson.databind.cfg.CoercionInputShape;
 import tools.jackson.databind.type.LogicalType;
@@ -36,9 +32,8 @@ import tools.jackson.databind.type.LogicalType;
 public final class JsonBodyResolver implements HandlerMethodArgumentResolver {
   private static final Set<String> SHORT_PATH_TYPES = new TreeSet<>(
       Set.of(MediaTypes.JSON, MediaTypes.V2, "application/vnd.kafka.json.v2+json"));
-  private static final ObjectMapper STRICT = JsonDefaults.mapper()
-      .addModule(new Jdk8Module().configureReadAbsentAsNull(true))
-      .propertyNamingStrategy(PropertyNamingStrategies.SNAKE_CASE).disable(MapperFeature.ALLOW_COERCION_OF_SCALARS)
+  private static final ObjectMapper STRICT = ApiJson.mapper()
+      .enable(DeserializationFeature.USE_NULL_FOR_MISSING_REFERENCE_VALUES).disable(MapperFeature.ALLOW_COERCION_OF_SCALARS)
       .disable(DeserializationFeature.ACCEPT_FLOAT_AS_INT)
       .withCoercionConfig(LogicalType.Textual,
           text -> text.setCoercion(CoercionInputShape.Integer, CoercionAction.Fail)
@@ -96,9 +91,9 @@ public final class JsonBodyResolver implements HandlerMethodArgumentResolver {
     }
 
     @Override
-    public @Nullable JsonToken nextToken() throws IOException {
+    public @Nullable JsonToken nextToken() {
       JsonToken token = super.nextToken();
-      if (token == JsonToken.VALUE_NULL && getParsingContext().getParent().inRoot()) {
+      if (token == JsonToken.VALUE_NULL && streamReadContext().getParent().inRoot()) {
         JsonErrors.rejectNull(currentName());
       }
       return token;

@@ -15,7 +15,6 @@ import tools.jackson.core.TokenStreamLocation;
 import tools.jackson.core.exc.InputCoercionException;
 import tools.jackson.core.exc.StreamConstraintsException;
 import tools.jackson.databind.DatabindException;
-import tools.jackson.databind.PropertyNamingStrategies.SnakeCaseStrategy;
 import tools.jackson.databind.exc.MismatchedInputException;
 import tools.jackson.databind.exc.UnrecognizedPropertyException;
 
@@ -27,7 +26,6 @@ public final class JsonErrors {
           "(?s)(?:Unexpected character \\(.*?\\(code (?<code>\\d+)|(?:Unrecognized|Non-standard) token "
               + "'(?<word>.*?)').*");
 
-  private static final SnakeCaseStrategy NAMES = new SnakeCaseStrategy();
   /** For error messages: the expected form of each array or object field, by field name. */
   private static final Map<String, String> COMPOSED = Map.of("configs", "an array of objects with 'name' and 'value'",
       "data", "an array of objects with 'name' and 'value'", "reassignments", "an array", "offsets", "an array",
@@ -69,7 +67,7 @@ public final class JsonErrors {
     if (e instanceof InputCoercionException) {
       return "A number is out of range" + at + ".";
     }
-    if (message.startsWith("Duplicate field")) {
+    if (message.startsWith("Duplicate Object property")) {
       return "A name occurs twice in one object" + at + ".";
     }
     return "Malformed JSON" + at + cause(message) + ".";
@@ -120,14 +118,14 @@ public final class JsonErrors {
     if (fault instanceof UnrecognizedPropertyException unknown) {
       return "Unknown field '" + unknown.getPropertyName() + "'; there " + fields(unknown.getReferringClass());
     }
-    List<DatabindException.Reference> path = fault.getPath();
+    List<JacksonException.Reference> path = fault.getPath();
     if (path.isEmpty()) {
       return "The request body must be an object.";
     }
-    DatabindException.Reference last = path.getLast();
+    JacksonException.Reference last = path.getLast();
     Class<?> wanted = fault instanceof MismatchedInputException mismatch ? mismatch.getTargetType() : Object.class;
-    if (last.getFieldName() == null) {
-      String list = path.get(path.size() - 2).getFieldName();
+    if (last.getPropertyName() == null) {
+      String list = path.get(path.size() - 2).getPropertyName();
       if (COMPOSED.getOrDefault(list, "").matches(".*(strings|numbers)")) {
         return "'" + list + "' must be " + COMPOSED.get(list) + ".";
       }
@@ -136,7 +134,7 @@ public final class JsonErrors {
           : "An element of '" + list + "' must be an object"
               + (COMPOSED.getOrDefault(list, "").endsWith("'value'") ? " with 'name' and 'value'." : ".");
     }
-    String field = last.getFieldName();
+    String field = last.getPropertyName();
     if (COMPOSED.containsKey(field)) {
       return "'" + field + "' must be " + COMPOSED.get(field) + ".";
     }
@@ -148,7 +146,7 @@ public final class JsonErrors {
   }
 
   private static String fields(Class<?> body) {
-    List<String> names = Arrays.stream(body.getRecordComponents()).map(one -> NAMES.translate(one.getName())).toList();
+    List<String> names = Arrays.stream(body.getRecordComponents()).map(ApiJson::fieldName).toList();
     return names.size() == 1
         ? "is only '" + names.getFirst() + "'."
         : names.stream().collect(Collectors.joining("', '", "are '", "'."));

@@ -3,7 +3,6 @@ package io.ottla.broker.http.api;
 import io.ottla.common.error.ErrorCode;
 import io.ottla.formats.json.JsonLimits;
 import io.ottla.formats.text.Utf8;
-import java.io.IOException;
 import org.jspecify.annotations.Nullable;
 import tools.jackson.core.JacksonException;
 import tools.jackson.core.JsonParser;
@@ -24,7 +23,7 @@ public final class JsonInput {
   @FunctionalInterface
   public interface Reading<T extends @Nullable Object> {
     /** Reads the body. The parser is positioned before the first token. */
-    T read(JsonParser parser) throws IOException;
+    T read(JsonParser parser);
   }
 
   /** Reads a request body, and throws MALFORMED_BODY if it is not JSON or exceeds a limit. */
@@ -40,7 +39,7 @@ public final class JsonInput {
       return result;
     } catch (JacksonException e) {
       throw ErrorCode.MALFORMED_BODY.exception(JsonErrors.describe(e));
-    } catch (IOException | IllegalStateException e) {
+    } catch (IllegalStateException e) {
       // The parser reads from an array, so the only remaining cause is its guard against hash collisions of names.
       throw ErrorCode.MALFORMED_BODY.exception("Malformed JSON.");
     }
@@ -50,7 +49,7 @@ public final class JsonInput {
    * Skips a value like {@link JsonParser#skipChildren}, but allows duplicate names in it. A record's value is stored as
    * the client wrote it, so only its consumers have to decide what a duplicate name means.
    */
-  public static void skipValue(JsonParser parser) throws IOException {
+  public static void skipValue(JsonParser parser) {
     if (!parser.currentToken().isStructStart()) {
       return;
     }

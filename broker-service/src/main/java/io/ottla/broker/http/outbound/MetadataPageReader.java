@@ -5,11 +5,13 @@ import io.ottla.common.metadata.EntryId;
 import io.ottla.common.wire.LeaderAddress;
 import io.ottla.common.wire.WireJson;
 import io.ottla.common.wire.broker.MetadataFetchResponse;
+import io.ottla.formats.json.JsonFailure;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
+import tools.jackson.core.JacksonException;
 import tools.jackson.core.JsonParser;
 import tools.jackson.core.JsonToken;
 
@@ -29,8 +31,10 @@ final class MetadataPageReader {
 
   /** Parses a response body, and throws {@link IOException} if it is not a valid metadata response. */
   static Result read(byte[] body) throws IOException {
-    try (JsonParser json = WireJson.mapper().getFactory().createParser(body)) {
+    try (JsonParser json = WireJson.mapper().createParser(body)) {
       return new MetadataPageReader(body, json).page();
+    } catch (JacksonException e) {
+      throw JsonFailure.checked(e);
     }
   }
 

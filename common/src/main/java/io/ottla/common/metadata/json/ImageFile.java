@@ -5,10 +5,12 @@ import io.ottla.common.metadata.LostHistory;
 import io.ottla.common.metadata.MetadataImage;
 import io.ottla.common.metadata.MetadataLevel;
 import io.ottla.common.metadata.json.StrictMapper.Typed;
+import io.ottla.formats.json.JsonFailure;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
 import org.jspecify.annotations.Nullable;
+import tools.jackson.core.JacksonException;
 import tools.jackson.core.JsonGenerator;
 
 /**
@@ -39,6 +41,8 @@ public record ImageFile(String clusterId, MetadataImage image, @Nullable Integer
       StrictMapper.MAPPER.writeValue(generator, new Typed(TYPE, header));
       generator.writeRaw('\n');
       new SnapshotWriter(generator, image).write();
+    } catch (JacksonException e) {
+      throw JsonFailure.checked(e);
     }
   }
 
@@ -48,6 +52,8 @@ public record ImageFile(String clusterId, MetadataImage image, @Nullable Integer
       Header header = header(reader);
       return new ImageFile(header.clusterId(), new SnapshotReader(reader, header.index(), header.term()).read(),
           header.checksum());
+    } catch (JacksonException e) {
+      throw JsonFailure.checked(e);
     }
   }
 
@@ -62,10 +68,12 @@ public record ImageFile(String clusterId, MetadataImage image, @Nullable Integer
       CopyVersion.Position position = new CopyVersion.Position(0, header.term(), header.index());
       CopyVersion version = new CopyVersion(position, position);
       return new Summary(Boolean.TRUE.equals(header.outdated()) ? version.outdated() : version, header.checksum());
+    } catch (JacksonException e) {
+      throw JsonFailure.checked(e);
     }
   }
 
-  private static Header header(TypedReader reader) throws IOException {
+  private static Header header(TypedReader reader) {
     reader.nextToken();
     reader.require(reader.type().equals(TYPE), "the file does not start with the header of a metadata image");
     return reader.fields(Header.class);

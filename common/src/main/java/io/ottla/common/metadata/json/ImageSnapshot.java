@@ -4,12 +4,14 @@ import io.ottla.common.metadata.LeaderRecoveryState;
 import io.ottla.common.metadata.MetadataImage;
 import io.ottla.common.metadata.MetadataReplayException;
 import io.ottla.common.metadata.PartitionState;
+import io.ottla.formats.json.JsonFailure;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
 import java.util.List;
 import java.util.UUID;
 import org.jspecify.annotations.Nullable;
+import tools.jackson.core.JacksonException;
 import tools.jackson.core.JsonGenerator;
 
 /**
@@ -54,6 +56,8 @@ public final class ImageSnapshot {
   public static void write(MetadataImage image, OutputStream out) throws IOException {
     try (JsonGenerator generator = StrictMapper.MAPPER.createGenerator(out)) {
       new SnapshotWriter(generator, image).write();
+    } catch (JacksonException e) {
+      throw JsonFailure.checked(e);
     }
   }
 
@@ -68,6 +72,8 @@ public final class ImageSnapshot {
   public static MetadataImage read(InputStream in, long index, long term) throws IOException {
     try (TypedReader reader = new TypedReader(StrictMapper.MAPPER.createParser(in))) {
       return new SnapshotReader(reader, index, term).read();
+    } catch (JacksonException e) {
+      throw JsonFailure.checked(e);
     }
   }
 }

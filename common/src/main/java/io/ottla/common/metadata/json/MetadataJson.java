@@ -5,8 +5,6 @@ import io.ottla.common.metadata.MetadataRecord;
 import io.ottla.common.metadata.MetadataRecord.BrokerChange;
 import io.ottla.common.metadata.MetadataRecord.PartitionChange;
 import io.ottla.common.metadata.MetadataReplayException;
-import java.io.IOException;
-import java.io.UncheckedIOException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.UUID;
@@ -29,11 +27,7 @@ public final class MetadataJson {
   }
 
   public static byte[] encode(List<? extends MetadataRecord> records) {
-    try {
-      return StrictMapper.MAPPER.writeValueAsBytes(records.stream().map(RecordJson::stored).toList());
-    } catch (JacksonException e) {
-      throw new UncheckedIOException("Cannot encode metadata records", e);
-    }
+    return StrictMapper.MAPPER.writeValueAsBytes(records.stream().map(RecordJson::stored).toList());
   }
 
   /** Returns an upper bound of the bytes that a record adds to its entry, without encoding the record. */
@@ -51,7 +45,7 @@ public final class MetadataJson {
       }
       in.require(in.nextToken() == null, "data follows the end of the entry");
       return List.copyOf(records);
-    } catch (IOException | IllegalArgumentException e) {
+    } catch (JacksonException | IllegalArgumentException e) {
       throw new MetadataReplayException("unreadable entry: " + e.getMessage(), e);
     }
   }

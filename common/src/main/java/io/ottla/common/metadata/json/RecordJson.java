@@ -39,7 +39,6 @@ import io.ottla.common.security.ApiKey;
 import io.ottla.common.security.QuotaEntity;
 import io.ottla.common.security.ScramCredential;
 import io.ottla.common.security.User;
-import java.io.IOException;
 import java.util.List;
 import java.util.UUID;
 import org.jspecify.annotations.Nullable;
@@ -112,7 +111,7 @@ final class RecordJson {
     };
   }
 
-  static MetadataRecord read(String type, TypedReader in) throws IOException {
+  static MetadataRecord read(String type, TypedReader in) {
     return switch (type) {
       case "RegisterBroker" -> in.fields(RegisterBroker.class);
       case "UnregisterBroker" -> in.fields(UnregisterBroker.class);

@@ -13,7 +13,6 @@ import io.ottla.common.metadata.registry.SchemaType;
 import io.ottla.common.metadata.registry.StoredSchema;
 import io.ottla.common.metadata.registry.Subject;
 import io.ottla.common.metadata.registry.SubjectVersion;
-import java.io.IOException;
 import java.util.List;
 import java.util.UUID;
 import org.jspecify.annotations.Nullable;
@@ -36,14 +35,14 @@ final class RegistryLines {
   record Version(int version, int id, boolean deleted) {}
 
   interface LineWriter {
-    void line(Typed line) throws IOException;
+    void line(Typed line);
   }
 
   private RegistryLines() {
   }
 
   /** Writes nothing for a registry that was never changed, so that older versions can read the snapshot. */
-  static void write(RegistryImage registry, LineWriter out) throws IOException {
+  static void write(RegistryImage registry, LineWriter out) {
     if (registry.revision() == 0) {
       return;
     }

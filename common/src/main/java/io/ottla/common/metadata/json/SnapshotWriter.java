@@ -16,7 +16,6 @@ import io.ottla.common.metadata.TopicImage;
 import io.ottla.common.metadata.json.ImageSnapshot.PartitionLine;
 import io.ottla.common.metadata.json.StrictMapper.Typed;
 import io.ottla.common.metadata.queue.QueueDefinition;
-import java.io.IOException;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
@@ -35,7 +34,7 @@ final class SnapshotWriter {
     this.image = image;
   }
 
-  void write() throws IOException {
+  void write() {
     line(new Typed("Snapshot", new ImageSnapshot.Header(image.index(), image.term())));
     if (image.level() > OldLevels.FIRST) {
       line(RecordJson.stored(new FeatureLevel(MetadataLevel.FEATURE, image.level())));
@@ -104,7 +103,7 @@ final class SnapshotWriter {
     return numbers;
   }
 
-  private void line(Typed line) throws IOException {
+  private void line(Typed line) {
     StrictMapper.MAPPER.writeValue(generator, line);
     generator.writeRaw('\n');
     lines++;

@@ -1,5 +1,6 @@
 package io.ottla.common.metadata.json;
 
+import com.fasterxml.jackson.annotation.JsonAutoDetect;
 import com.fasterxml.jackson.annotation.JsonFormat;
 import com.fasterxml.jackson.annotation.JsonInclude;
 import com.fasterxml.jackson.annotation.JsonProperty;
@@ -17,11 +18,12 @@ import org.jspecify.annotations.Nullable;
 import tools.jackson.core.StreamReadFeature;
 import tools.jackson.core.StreamWriteFeature;
 import tools.jackson.databind.DeserializationFeature;
-import tools.jackson.databind.MapperFeature;
 import tools.jackson.databind.SerializationFeature;
 import tools.jackson.databind.annotation.JsonDeserialize;
 import tools.jackson.databind.cfg.CoercionAction;
 import tools.jackson.databind.cfg.CoercionInputShape;
+import tools.jackson.databind.cfg.EnumFeature;
+import tools.jackson.databind.cfg.MapperConfig;
 import tools.jackson.databind.introspect.AnnotatedMember;
 import tools.jackson.databind.introspect.AnnotatedParameter;
 import tools.jackson.databind.introspect.JacksonAnnotationIntrospector;
@@ -40,11 +42,11 @@ final class StrictMapper {
   static final JsonMapper MAPPER = JsonDefaults.mapper(JsonDefaults.factory().rootValueSeparator("").build())
       .annotationIntrospector(new RequiredUnlessNullable())
       .enable(StreamReadFeature.STRICT_DUPLICATE_DETECTION)
-      .enable(DeserializationFeature.FAIL_ON_NUMBERS_FOR_ENUMS)
+      .enable(EnumFeature.FAIL_ON_NUMBERS_FOR_ENUMS)
       .withCoercionConfigDefaults(coercion -> EnumSet.allOf(CoercionInputShape.class)
           .forEach(shape -> coercion.setCoercion(shape, CoercionAction.Fail)))
-      .defaultPropertyInclusion(JsonInclude.Value.construct(JsonInclude.Include.NON_NULL, null))
-      .disable(MapperFeature.AUTO_DETECT_IS_GETTERS)
+      .changeDefaultPropertyInclusion(_ -> JsonInclude.Value.construct(JsonInclude.Include.NON_NULL, null))
+      .changeDefaultVisibility(visible -> visible.withIsGetterVisibility(JsonAutoDetect.Visibility.NONE))
       // The caller owns the stream, and must see the stream's own exceptions.
       .disable(StreamReadFeature.AUTO_CLOSE_SOURCE)
       .disable(StreamWriteFeature.AUTO_CLOSE_TARGET, StreamWriteFeature.FLUSH_PASSED_TO_STREAM)
@@ -100,7 +102,7 @@ final class StrictMapper {
 
   private static final class RequiredUnlessNullable extends JacksonAnnotationIntrospector {
     @Override
-    public @Nullable Boolean hasRequiredMarker(AnnotatedMember member) {
+    public @Nullable Boolean hasRequiredMarker(MapperConfig<?> config, AnnotatedMember member) {
       return member instanceof AnnotatedParameter parameter
           ? !member.getDeclaringClass().getRecordComponents()[parameter.getIndex()].getAnnotatedType()
               .isAnnotationPresent(Nullable.class)

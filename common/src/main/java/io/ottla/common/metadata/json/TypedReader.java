@@ -2,11 +2,11 @@ package io.ottla.common.metadata.json;
 
 import io.ottla.common.metadata.MetadataReplayException;
 import io.ottla.common.metadata.PartitionState;
-import java.io.IOException;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
+import tools.jackson.core.JacksonException;
 import tools.jackson.core.JsonParser;
 import tools.jackson.core.JsonToken;
 import tools.jackson.core.exc.StreamReadException;
@@ -14,8 +14,8 @@ import tools.jackson.core.util.JsonParserDelegate;
 import tools.jackson.databind.exc.UnrecognizedPropertyException;
 
 /**
- * Reads a stream of stored objects: first an object's type, then its fields. Malformed input is an {@link IOException};
- * a version or field that only a newer build knows is a {@link MetadataReplayException}.
+ * Reads a stream of stored objects: first an object's type, then its fields. Malformed input is a
+ * {@link JacksonException}; a version or field that only a newer build knows is a {@link MetadataReplayException}.
  *
  * <p>The reader also interns values, because 100,000 partitions have only a few distinct replica lists and states.
  */
@@ -28,18 +28,18 @@ final class TypedReader extends JsonParserDelegate {
 
   /** Rejects JSON nulls, which Jackson would accept for optional fields. The stored format omits null fields. */
   @Override
-  public @Nullable JsonToken nextToken() throws IOException {
+  public @Nullable JsonToken nextToken() {
     JsonToken token = super.nextToken();
     require(token != JsonToken.VALUE_NULL, "a value is null");
     return token;
   }
 
   /** Reads the type and version of the object that starts at the current token, and returns the type. */
-  String type() throws IOException {
-    require(isExpectedStartObjectToken() && "type".equals(nextFieldName()) && nextToken() == JsonToken.VALUE_STRING,
+  String type() {
+    require(isExpectedStartObjectToken() && "type".equals(nextName()) && nextToken() == JsonToken.VALUE_STRING,
         "expected an object that starts with its type");
-    String type = getText();
-    require("version".equals(nextFieldName()) && nextToken() == JsonToken.VALUE_NUMBER_INT, "expected a version");
+    String type = getString();
+    require("version".equals(nextName()) && nextToken() == JsonToken.VALUE_NUMBER_INT, "expected a version");
     if (getIntValue() != StrictMapper.VERSION) {
       throw new MetadataReplayException("type " + type + " has unknown version " + getIntValue());
     }
@@ -47,7 +47,7 @@ final class TypedReader extends JsonParserDelegate {
   }
 
   /** Deserializes the remaining fields of the current object. Call {@link #type} first. */
-  <T> T fields(Class<T> shape) throws IOException {
+  <T> T fields(Class<T> shape) {
     require(nextToken() == JsonToken.PROPERTY_NAME, "an object has no fields");
     try {
       return StrictMapper.MAPPER.readValue(this, shape);
@@ -56,7 +56,7 @@ final class TypedReader extends JsonParserDelegate {
     }
   }
 
-  void require(boolean condition, String problem) throws StreamReadException {
+  void require(boolean condition, String problem) {
     if (!condition) {
       throw new StreamReadException(this, problem);
     }

@@ -10,6 +10,7 @@ import java.util.SortedMap;
 import java.util.SortedSet;
 import java.util.TreeSet;
 import java.util.UUID;
+import java.util.function.Consumer;
 import java.util.function.ToIntFunction;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
@@ -158,7 +159,7 @@ public final class RemoteImage {
   }
 
   /** Passes the records that build this image from the empty one, in a canonical order. */
-  public <E extends Exception> void forEachRecord(RecordSink<E> sink) throws E {
+  public void forEachRecord(Consumer<RemoteRecord> sink) {
     for (Map.Entry<UUID, RemoteTopic> entry : topics.entrySet()) {
       UUID id = entry.getKey();
       RemoteTopic topic = entry.getValue();
@@ -180,11 +181,6 @@ public final class RemoteImage {
     for (String clusterId : restored) {
       sink.accept(new RemoteRecord.CompleteRestore(clusterId));
     }
-  }
-
-  @FunctionalInterface
-  public interface RecordSink<E extends Exception> {
-    void accept(RemoteRecord part) throws E;
   }
 
   /**

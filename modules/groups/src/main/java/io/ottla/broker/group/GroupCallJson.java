@@ -33,12 +33,13 @@ import io.ottla.broker.group.core.Subscription;
 import io.ottla.common.id.TopicIdPartition;
 import io.ottla.common.memory.HeldMemory;
 import io.ottla.common.wire.WireJson;
+import io.ottla.formats.json.JsonFailure;
 import java.io.IOException;
 import java.io.OutputStream;
-import java.io.UncheckedIOException;
 import java.util.List;
 import java.util.TreeSet;
 import java.util.UUID;
+import tools.jackson.core.JacksonException;
 import tools.jackson.core.JsonGenerator;
 import tools.jackson.databind.JacksonSerializable;
 import tools.jackson.databind.JavaType;
@@ -51,8 +52,8 @@ import tools.jackson.databind.type.TypeFactory;
 
 /** The JSON codec for coordinator requests and responses between brokers. Unknown fields are ignored. Thread-safe. */
 public final class GroupCallJson {
-  private static final ObjectMapper MAPPER = WireJson.mapper().copy().addMixIn(Subscription.class, Typed.class)
-      .addMixIn(OffsetCommit.class, OptionalTopicId.class);
+  private static final ObjectMapper MAPPER = WireJson.mapper().rebuild().addMixIn(Subscription.class, Typed.class)
+      .addMixIn(OffsetCommit.class, OptionalTopicId.class).build();
   /** A large response is in memory three times: in the serializer's buffers, their concatenation, and the frame. */
   private static final int COPIES = 3;
 
@@ -87,42 +88,46 @@ public final class GroupCallJson {
    */
   public static JsonNode writeLarge(Object response, HeldMemory memory) {
     long[] bytes = {0};
-    try {
-      MAPPER.writeValue(new OutputStream() {
-        @Override
-        public void write(int one) {
-          bytes[0]++;
-        }
+    MAPPER.writeValue(new OutputStream() {
+      @Override
+      public void write(int one) {
+        bytes[0]++;
+      }
 
-        @Override
-        public void write(byte[] some, int offset, int length) {
-          bytes[0] += length;
-        }
-      }, response);
-    } catch (IOException e) {
-      throw new UncheckedIOException(e);
-    }
+      @Override
+      public void write(byte[] some, int offset, int length) {
+        bytes[0] += length;
+      }
+    }, response);
     memory.add(COPIES * bytes[0]);
     return new POJONode(new JacksonSerializable.Base() {
       @Override
-      public void serialize(JsonGenerator json, SerializationContext provider) throws IOException {
+      public void serialize(JsonGenerator json, SerializationContext provider) {
         MAPPER.writeValue(json, response);
       }
 
       @Override
-      public void serializeWithType(JsonGenerator json, SerializationContext provider, TypeSerializer types)
-          throws IOException {
+      public void serializeWithType(JsonGenerator json, SerializationContext provider, TypeSerializer types) {
         serialize(json, provider);
       }
     });
   }
 
   public static GroupCall<?> readCall(JsonNode json) throws IOException {
-    return MAPPER.treeToValue(json, GroupCall.class);
+    return read(json, MAPPER.constructType(GroupCall.class));
   }
 
   public static <A> A readResponse(GroupCall<A> call, JsonNode json) throws IOException {
-    return MAPPER.treeToValue(json, responseType(call));
+    return read(json, responseType(call));
+  }
+
+  @SuppressWarnings("TypeParameterUnusedInFormals") // the callers pass the matching type
+  private static <T> T read(JsonNode json, JavaType type) throws IOException {
+    try {
+      return MAPPER.treeToValue(json, type);
+    } catch (JacksonException e) {
+      throw JsonFailure.checked(e);
+    }
   }
 
   private static JavaType responseType(GroupCall<?> call) {

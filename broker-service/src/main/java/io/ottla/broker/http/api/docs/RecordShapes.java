@@ -1,6 +1,7 @@
 package io.ottla.broker.http.api.docs;
 
 import com.fasterxml.jackson.annotation.JsonInclude;
+import io.ottla.broker.http.api.ApiJson;
 import io.swagger.v3.core.converter.AnnotatedType;
 import io.swagger.v3.core.converter.ModelConverter;
 import io.swagger.v3.core.converter.ModelConverterContext;
@@ -28,8 +29,6 @@ import tools.jackson.databind.PropertyNamingStrategies;
  * request. {@link Required} overrides this rule.
  */
 public final class RecordShapes extends ModelResolver {
-  private static final PropertyNamingStrategies.SnakeCaseStrategy NAMES =
-      new PropertyNamingStrategies.SnakeCaseStrategy();
   private static final String REFERENCE = "#/components/schemas/";
 
   /** Lists the fields that a record's OpenAPI schema marks as required, instead of deriving them from annotations. */
@@ -44,7 +43,7 @@ public final class RecordShapes extends ModelResolver {
   }
 
   private static ObjectMapper mapper() {
-    return Json31.mapper().copy().setPropertyNamingStrategy(PropertyNamingStrategies.SNAKE_CASE);
+    return Json31.mapper().rebuild().propertyNamingStrategy(PropertyNamingStrategies.SNAKE_CASE).build();
   }
 
   @Override
@@ -74,7 +73,7 @@ public final class RecordShapes extends ModelResolver {
     Map<String, Schema> properties = shape.getProperties();
     List<String> required = new ArrayList<>();
     for (RecordComponent component : components) {
-      String name = NAMES.translate(component.getName());
+      String name = ApiJson.fieldName(component);
       if (component.getAccessor().isAnnotationPresent(JsonInclude.class)) {
         continue;
       }

@@ -206,7 +206,7 @@ public final class ConsumerBody {
 
   private static @Nullable UUID topicId(JsonNode entry) {
     try {
-      return entry.hasNonNull("topic_id") ? UUID.fromString(entry.path("topic_id").asString()) : null;
+      return entry.hasNonNull("topic_id") ? UUID.fromString(entry.path("topic_id").asString("")) : null;
     } catch (IllegalArgumentException e) {
       throw ErrorCode.INCOMPLETE_REQUEST.exception("'topic_id' must be a UUID, as in the Topic-Id header of a read.");
     }
@@ -236,7 +236,7 @@ public final class ConsumerBody {
     Map<TopicPartition, Long> times = new TreeMap<>();
     for (JsonNode entry : list("timestamps")) {
       try {
-        times.put(partition(entry), Timestamps.parse(entry.path("timestamp").asString()));
+        times.put(partition(entry), Timestamps.parse(entry.path("timestamp").asString("")));
       } catch (IllegalArgumentException e) {
         throw ErrorCode.INCOMPLETE_REQUEST.exception("'timestamp': " + e.getMessage() + ".");
       }

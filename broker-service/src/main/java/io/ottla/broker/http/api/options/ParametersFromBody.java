@@ -69,7 +69,7 @@ public final class ParametersFromBody implements HandlerMethodArgumentResolver {
           .orElseGet(() -> OptionAdvice.listParameters(route)));
       return null;
     }
-    Object inBody = option.parse(field.asString());
+    Object inBody = option.parse(field.asString(""));
     String inQuery = QueryParameters.text(request, name);
     if (inBody == null) {
       ignored.add(IgnoredOptions.FIELD, name, option::requirement);

@@ -1,5 +1,6 @@
 package io.ottla.broker.http.api.options;
 
+import io.ottla.broker.http.api.ApiJson;
 import io.ottla.broker.http.api.docs.ApiDoc;
 import io.ottla.broker.http.api.docs.GuardDocs;
 import io.ottla.broker.http.api.docs.QueryOrBody;
@@ -28,7 +29,6 @@ import java.util.concurrent.ConcurrentHashMap;
 import org.jspecify.annotations.Nullable;
 import org.springframework.web.bind.annotation.RequestBody;
 import org.springframework.web.bind.annotation.RequestParam;
-import tools.jackson.databind.PropertyNamingStrategies.SnakeCaseStrategy;
 
 /**
  * The options of one route, read from the annotations from which the OpenAPI document is generated. A route's
@@ -38,7 +38,6 @@ import tools.jackson.databind.PropertyNamingStrategies.SnakeCaseStrategy;
  * applying it, and {@code allowableValues} lists the values for which that gives the same result.
  */
 final class RouteOptions {
-  private static final SnakeCaseStrategy NAMES = new SnakeCaseStrategy();
   private static final Map<Method, RouteOptions> KNOWN = new ConcurrentHashMap<>();
 
   private final Map<String, Option> query = new LinkedHashMap<>();
@@ -117,7 +116,7 @@ final class RouteOptions {
   /** Returns the name of a record component in JSON. */
   static String fieldName(RecordComponent component) {
     Schema schema = component.getAccessor().getAnnotation(Schema.class);
-    return schema == null || schema.name().isEmpty() ? NAMES.translate(component.getName()) : schema.name();
+    return schema == null || schema.name().isEmpty() ? ApiJson.fieldName(component) : schema.name();
   }
 
   private void addAll(Annotation... annotations) {

@@ -107,7 +107,7 @@ public final class RegistryBodies {
       }
     }
     JsonNode normalize = body.path("normalize");
-    if (!isEmpty(normalize) && !normalize.asString().matches("(?i)true|false")) {
+    if (!isEmpty(normalize) && !normalize.asString("").matches("(?i)true|false")) {
       throw invalid.exception("The field 'normalize' must be true or false.");
     }
     String level = isEmpty(body.path("compatibility")) ? "compatibilityLevel" : "compatibility";
@@ -147,7 +147,7 @@ public final class RegistryBodies {
       throw ErrorCode.UNSUPPORTED_MEDIA_TYPE.exception("Content-Type must be one of " + TYPES + ".");
     }
     JsonNode body = JsonInput.read(bodies.read(request),
-        json -> json.nextToken() == null ? JSON.missingNode() : JSON.<JsonNode>readTree(json));
+        json -> json.nextToken() == null ? JSON.missingNode() : JSON.readTree(json));
     if (!body.isObject()) {
       throw invalid.exception("The request body must be a JSON object.");
     }
@@ -163,7 +163,7 @@ public final class RegistryBodies {
     }
     List<SchemaReference> references = new ArrayList<>();
     for (JsonNode one : list) {
-      int version = one.path("version").asString().equals("latest") ? SubjectQueries.LATEST
+      int version = one.path("version").asString("").equals("latest") ? SubjectQueries.LATEST
           : integer(one.path("version"), "The version of a reference", ErrorCode.INVALID_REGISTRY_SCHEMA);
       if (version == 0 || Stream.of("name", "subject").map(one::path).anyMatch(n -> !n.isString() || isEmpty(n))) {
         throw invalid("Each reference needs a name, a subject, and a version from 1, or -1 for the latest.");
@@ -174,7 +174,7 @@ public final class RegistryBodies {
   }
 
   /** Returns the metadata with sorted members and without empty fields, so that every client's form is equal. */
-  private static @Nullable String metadata(JsonNode metadata) throws IOException {
+  private static @Nullable String metadata(JsonNode metadata) {
     if (isEmpty(metadata)) {
       return null;
     }
@@ -187,7 +187,7 @@ public final class RegistryBodies {
 
   private static @Nullable UUID guid(JsonNode guid) {
     try {
-      return isEmpty(guid) ? null : UUID.fromString(guid.asString());
+      return isEmpty(guid) ? null : UUID.fromString(guid.asString(""));
     } catch (IllegalArgumentException e) {
       throw invalid("The field 'guid' must be a UUID.");
     }
@@ -198,7 +198,7 @@ public final class RegistryBodies {
     if (isEmpty(field)) {
       return 0;
     }
-    long number = field.asString().matches("-1|[0-9]{1,10}") ? Long.parseLong(field.asString()) : Long.MAX_VALUE;
+    long number = field.asString("").matches("-1|[0-9]{1,10}") ? Long.parseLong(field.asString()) : Long.MAX_VALUE;
     if (number > Integer.MAX_VALUE) {
       throw invalid.exception(description + " must be a whole number from 1 to " + Integer.MAX_VALUE + ".");
     }
@@ -212,7 +212,7 @@ public final class RegistryBodies {
       return null;
     }
     List<E> constants = List.of(type.getEnumConstants());
-    return constants.stream().filter(one -> one.name().equalsIgnoreCase(field.asString())).findFirst()
+    return constants.stream().filter(one -> one.name().equalsIgnoreCase(field.asString(""))).findFirst()
         .orElseThrow(() -> invalid.exception("The field '" + name + "' must be one of " + constants + "."));
   }
 

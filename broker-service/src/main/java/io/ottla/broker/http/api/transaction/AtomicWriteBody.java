@@ -26,7 +26,6 @@ import io.ottla.common.memory.HeldMemory;
 import io.ottla.common.metadata.TopicName;
 import jakarta.servlet.http.HttpServletRequest;
 import jakarta.servlet.http.HttpServletResponse;
-import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -100,7 +99,7 @@ final class AtomicWriteBody implements AtomicFields {
   }
 
   @Override
-  public void readTopic(JsonParser json) throws IOException {
+  public void readTopic(JsonParser json) {
     if (json.currentToken() != JsonToken.VALUE_STRING) {
       throw ErrorCode.MALFORMED_BODY
           .exception("'topic' must be a string in record " + topics.size() + " of the request.");
@@ -154,7 +153,7 @@ final class AtomicWriteBody implements AtomicFields {
 
   /** Unknown fields are rejected, because each could be a misspelled fence. */
   @Override
-  public void readCommit(JsonParser json) throws IOException {
+  public void readCommit(JsonParser json) {
     if (json.currentToken() == JsonToken.VALUE_NULL) {
       return;
     }
@@ -177,7 +176,7 @@ final class AtomicWriteBody implements AtomicFields {
     commit = new AtomicWriteCommand.Commit(group, consumer, offsets);
   }
 
-  private static @Nullable String name(JsonParser json) throws IOException {
+  private static @Nullable String name(JsonParser json) {
     if (json.currentToken() == JsonToken.VALUE_NULL) {
       return null;
     }
@@ -186,7 +185,7 @@ final class AtomicWriteBody implements AtomicFields {
     return json.getString();
   }
 
-  private List<OffsetCommit> offsets(JsonParser json) throws IOException {
+  private List<OffsetCommit> offsets(JsonParser json) {
     require(json, JsonToken.START_ARRAY);
     Map<TopicPartition, OffsetCommit> offsets = new LinkedHashMap<>();
     while (json.nextToken() != JsonToken.END_ARRAY) {
@@ -204,7 +203,7 @@ final class AtomicWriteBody implements AtomicFields {
     return List.copyOf(offsets.values());
   }
 
-  private static OffsetCommit offset(JsonParser json) throws IOException {
+  private static OffsetCommit offset(JsonParser json) {
     require(json, JsonToken.START_OBJECT);
     ObjectNode entry = JsonNodeFactory.instance.objectNode();
     for (String field = json.nextName(); field != null; field = json.nextName()) {

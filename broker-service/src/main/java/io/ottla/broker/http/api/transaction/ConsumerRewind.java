@@ -10,13 +10,13 @@ import io.ottla.common.http.HttpError;
 import io.ottla.common.memory.HeldMemory;
 import io.ottla.formats.json.JsonDefaults;
 import io.ottla.formats.json.JsonLimits;
-import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
+import tools.jackson.core.JacksonException;
 import tools.jackson.core.JsonParser;
 import tools.jackson.core.JsonToken;
 import tools.jackson.core.ObjectReadContext;
@@ -130,12 +130,12 @@ final class ConsumerRewind {
         }
         json.skipChildren();
       }
-    } catch (IOException | IllegalStateException e) {
+    } catch (JacksonException | IllegalStateException e) {
       // The fields before the invalid JSON still apply.
     }
   }
 
-  private void readPartition(JsonParser json) throws IOException {
+  private void readPartition(JsonParser json) {
     if (json.currentToken() != JsonToken.START_OBJECT || partitions.size() == maxPartitions) {
       json.skipChildren();
       return;

@@ -4,11 +4,10 @@ import static java.nio.charset.StandardCharsets.US_ASCII;
 
 import io.ottla.broker.remote.format.RemoteFormatException;
 import io.ottla.formats.json.JsonDefaults;
-import java.io.IOException;
-import java.io.UncheckedIOException;
 import java.nio.ByteBuffer;
 import java.util.Arrays;
 import java.util.zip.CRC32C;
+import tools.jackson.core.JacksonException;
 import tools.jackson.databind.DeserializationFeature;
 import tools.jackson.databind.json.JsonMapper;
 
@@ -27,11 +26,7 @@ final class ManifestJson {
   }
 
   static byte[] encode(Record value) {
-    try {
-      return wrap(MAPPER.writeValueAsBytes(value));
-    } catch (IOException e) {
-      throw new UncheckedIOException(e);
-    }
+    return wrap(MAPPER.writeValueAsBytes(value));
   }
 
   private static byte[] wrap(byte[] content) {
@@ -48,7 +43,7 @@ final class ManifestJson {
     }
     try {
       return MAPPER.readValue(content, type);
-    } catch (IOException e) {
+    } catch (JacksonException e) {
       throw new RemoteFormatException(String.valueOf((e.getCause() == null ? e : e.getCause()).getMessage()));
     }
   }

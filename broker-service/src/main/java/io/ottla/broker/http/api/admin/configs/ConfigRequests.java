@@ -7,7 +7,6 @@ import io.swagger.v3.oas.annotations.media.Schema;
 import jakarta.validation.Valid;
 import jakarta.validation.constraints.NotEmpty;
 import jakarta.validation.constraints.NotNull;
-import java.io.IOException;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Locale;
@@ -27,7 +26,7 @@ public final class ConfigRequests {
   @Schema(name = "SetConfigRequest")
   record SetConfig(
       @NotNull(message = "'value' is missing; DELETE this path to restore the default.")
-      @JsonDeserialize(using = ValueDeserializer.class)
+      @JsonDeserialize(using = SettingValue.class)
       @Schema(types = {"string", "number", "boolean"}, description = "Stored as a string.") String value) {}
 
   @Schema(name = "AlterConfigsRequest")
@@ -51,7 +50,7 @@ public final class ConfigRequests {
 
   record ConfigChange(
       @NotNull(message = "An element of 'data' has no 'name'.") String name,
-      @JsonDeserialize(using = ValueDeserializer.class)
+      @JsonDeserialize(using = SettingValue.class)
       @Schema(types = {"string", "number", "boolean", "null"}, description = "Stored as a string.")
       @Nullable String value,
       @Schema(allowableValues = {"SET", "DELETE"}, defaultValue = "SET", description = "DELETE restores the default.")
@@ -73,9 +72,9 @@ public final class ConfigRequests {
   }
 
   /** Reads the value of a setting as a string. Clients may also send it as a number or a boolean. */
-  public static final class ValueDeserializer extends ValueDeserializer<String> {
+  public static final class SettingValue extends ValueDeserializer<String> {
     @Override
-    public String deserialize(JsonParser json, DeserializationContext context) throws IOException {
+    public String deserialize(JsonParser json, DeserializationContext context) {
       if (!json.currentToken().isScalarValue()) {
         throw ErrorCode.MALFORMED_BODY.exception("'" + json.currentName() + "' must be a string, a number or a "
             + "boolean; a list is written as one string, such as \"compact,delete\".");

@@ -95,7 +95,7 @@ public final class TopicRequests {
   @Schema(name = "ConfigSetting")
   public record Config(
       @NotNull(message = "An element of 'configs' has no 'name'.") String name,
-      @JsonDeserialize(using = ConfigRequests.ValueDeserializer.class)
+      @JsonDeserialize(using = ConfigRequests.SettingValue.class)
       @Schema(types = {"string", "number", "boolean"}, description = "Stored as a string.") @Nullable String value) {}
 
   @Schema(name = "GrowTopicRequest")

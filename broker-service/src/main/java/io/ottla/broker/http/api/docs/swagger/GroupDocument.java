@@ -67,7 +67,7 @@ final class GroupDocument {
       operation.withArrayProperty("parameters").removeIf(parameter -> !parameter.path("required").asBoolean()
           && !step.options().contains(parameter.path("name").asString()));
       if (operation.at("/requestBody/content") instanceof ObjectNode mediaTypes) {
-        mediaTypes.retain(mediaTypes.fieldNames().next());
+        mediaTypes.retain(mediaTypes.propertyNames().iterator().next());
       }
     }
   }
@@ -85,7 +85,7 @@ final class GroupDocument {
 
   private ObjectNode add(String operationId, String tag) {
     Route route = Objects.requireNonNull(routes.get(operationId), operationId);
-    ObjectNode operation = route.operation().deepCopy();
+    ObjectNode operation = route.operation().asObject().deepCopy();
     operation.putArray("tags").add(tag);
     if (NEED_CONFIRMATION.contains(operationId)) {
       operation.withArrayProperty("parameters").addObject().put("name", "Confirm").put("in", "header")

@@ -61,14 +61,14 @@ public final class SwaggerUiController {
 
   @Hidden
   @GetMapping(path = "/openapi/{id}", produces = MediaType.APPLICATION_JSON_VALUE)
-  byte[] group(@PathVariable String id, HttpServletRequest request) throws IOException {
+  byte[] group(@PathVariable String id, HttpServletRequest request) {
     ApiGroup group = Arrays.stream(ApiGroup.values()).filter(known -> known.id().equals(id)).findFirst().orElseThrow(
         () -> ErrorCode.NOT_FOUND.exception("No group of operations has this name. GET /openapi/groups lists them."));
     return document(group, request);
   }
 
   /** Builds each document only once, because clients without credentials may request it. */
-  private synchronized byte[] document(ApiGroup group, HttpServletRequest request) throws IOException {
+  private synchronized byte[] document(ApiGroup group, HttpServletRequest request) {
     byte[] document = documents.get(group);
     if (document == null) {
       JsonNode complete = JSON.readTree(springdoc.getObject().openapiJson(request, "/openapi", Locale.ENGLISH));

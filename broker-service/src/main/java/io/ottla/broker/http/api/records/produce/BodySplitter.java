@@ -3,7 +3,6 @@ package io.ottla.broker.http.api.records.produce;
 import io.ottla.common.error.ErrorCode;
 import io.ottla.common.error.OttlaException;
 import io.ottla.formats.json.JsonLimits;
-import java.io.IOException;
 import tools.jackson.core.JsonParser;
 import tools.jackson.core.JsonToken;
 import tools.jackson.core.exc.StreamConstraintsException;
@@ -115,7 +114,7 @@ final class BodySplitter {
     return b == ' ' || b == '\t' || b == '\r' || b == '\n';
   }
 
-  private static void values(JsonParser json, byte[] body, Sink sink) throws IOException {
+  private static void values(JsonParser json, byte[] body, Sink sink) {
     for (JsonToken token = json.nextToken(); token != null; token = json.nextToken()) {
       if (token == JsonToken.START_ARRAY) {
         elements(json, body, sink);
@@ -125,7 +124,7 @@ final class BodySplitter {
     }
   }
 
-  private static void array(JsonParser json, byte[] body, Sink sink) throws IOException {
+  private static void array(JsonParser json, byte[] body, Sink sink) {
     JsonToken first = json.nextToken();
     if (first == JsonToken.START_ARRAY) {
       elements(json, body, sink);
@@ -136,14 +135,14 @@ final class BodySplitter {
     }
   }
 
-  private static void elements(JsonParser json, byte[] body, Sink sink) throws IOException {
+  private static void elements(JsonParser json, byte[] body, Sink sink) {
     while (json.nextToken() != JsonToken.END_ARRAY) {
       value(json, body, sink);
     }
   }
 
   /** Validates and compacts the value at the current token. The parser has passed all bytes that are modified. */
-  private static void value(JsonParser json, byte[] body, Sink sink) throws IOException {
+  private static void value(JsonParser json, byte[] body, Sink sink) {
     var start = json.currentTokenLocation();
     int from = (int) start.getByteOffset();
     int to;
@@ -160,7 +159,7 @@ final class BodySplitter {
   }
 
   /** Skips an object or array and limits its depth. The parser's own limit includes an optional array around it. */
-  private static void skipChildren(JsonParser json) throws IOException {
+  private static void skipChildren(JsonParser json) {
     for (int depth = 1; depth > 0;) {
       JsonToken token = json.nextToken(); // throws if the input ends inside the value
       if (token.isStructEnd()) {

@@ -8,7 +8,6 @@ import io.ottla.common.error.ErrorCode;
 import io.ottla.common.record.Header;
 import io.ottla.formats.text.Utf8;
 import java.io.ByteArrayOutputStream;
-import java.io.IOException;
 import java.util.HashMap;
 import java.util.HexFormat;
 import java.util.List;
@@ -57,7 +56,7 @@ final class CloudEvents {
     return key(attributes);
   }
 
-  private static void readAttributes(JsonParser json, Map<String, String> attributes) throws IOException {
+  private static void readAttributes(JsonParser json, Map<String, String> attributes) {
     if (json.currentToken() != JsonToken.START_OBJECT) {
       json.skipChildren();
       return;

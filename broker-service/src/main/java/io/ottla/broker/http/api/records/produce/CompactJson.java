@@ -2,7 +2,6 @@ package io.ottla.broker.http.api.records.produce;
 
 import io.ottla.broker.http.api.JsonInput;
 import io.ottla.formats.text.ByteScan;
-import java.io.IOException;
 import java.util.Arrays;
 import tools.jackson.core.JsonParser;
 
@@ -15,7 +14,7 @@ public final class CompactJson {
   }
 
   /** Returns the value at the current token, and leaves the parser at its last token. */
-  public static byte[] take(JsonParser parser, byte[] body) throws IOException {
+  public static byte[] take(JsonParser parser, byte[] body) {
     int from = (int) parser.currentTokenLocation().getByteOffset();
     JsonInput.skipValue(parser);
     parser.finishToken();

@@ -18,7 +18,6 @@ import io.ottla.common.metadata.registry.RegistryLimits;
 import io.ottla.common.metadata.registry.SchemaType;
 import io.ottla.common.metadata.settings.RecordPart;
 import jakarta.servlet.http.HttpServletRequest;
-import java.io.IOException;
 import java.util.List;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
@@ -128,7 +127,7 @@ public final class EnvelopeFormat {
   }
 
   /** Reads one of the fields {@code key_schema}, {@code key_schema_id} and their counterparts for values. */
-  void readSchemaField(JsonParser json, String name, HeldMemory memory) throws IOException {
+  void readSchemaField(JsonParser json, String name, HeldMemory memory) {
     JsonToken token = json.currentToken();
     if (token == JsonToken.VALUE_NULL) {
       return;
@@ -158,7 +157,7 @@ public final class EnvelopeFormat {
     }
   }
 
-  private static int id(JsonParser json, String name) throws IOException {
+  private static int id(JsonParser json, String name) {
     try {
       return Integer.parseInt(json.getString());
     } catch (NumberFormatException e) {

@@ -4,7 +4,6 @@ import static java.nio.charset.StandardCharsets.US_ASCII;
 
 import io.ottla.broker.http.api.JsonInput;
 import io.ottla.common.error.OttlaException;
-import java.io.IOException;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Set;
@@ -48,7 +47,7 @@ final class EnvelopeShape {
     return false;
   }
 
-  private static boolean isEnvelope(JsonParser json) throws IOException {
+  private static boolean isEnvelope(JsonParser json) {
     json.nextToken();
     boolean hasRecords = false;
     for (String name = json.nextName(); name != null; name = json.nextName()) {
@@ -69,7 +68,7 @@ final class EnvelopeShape {
     return hasRecords;
   }
 
-  private static boolean isRecord(JsonParser json) throws IOException {
+  private static boolean isRecord(JsonParser json) {
     if (json.currentToken() != JsonToken.START_OBJECT) {
       return false;
     }

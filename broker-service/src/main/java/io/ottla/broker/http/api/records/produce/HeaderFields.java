@@ -5,7 +5,6 @@ import static io.ottla.formats.text.Utf8.isValid;
 import io.ottla.common.error.OttlaException;
 import io.ottla.common.record.Header;
 import io.ottla.formats.json.Utf8;
-import java.io.IOException;
 import java.util.ArrayList;
 import java.util.Base64;
 import java.util.List;
@@ -35,7 +34,7 @@ public final class HeaderFields {
     this.error = error;
   }
 
-  public List<Header> read(JsonToken token) throws IOException {
+  public List<Header> read(JsonToken token) {
     return switch (token) {
       case VALUE_NULL -> List.of();
       case START_ARRAY -> array();
@@ -44,7 +43,7 @@ public final class HeaderFields {
     };
   }
 
-  private List<Header> object() throws IOException {
+  private List<Header> object() {
     List<Header> headers = new ArrayList<>();
     for (String name = json.nextName(); name != null; name = json.nextName()) {
       String text = scalar(json.nextToken());
@@ -53,7 +52,7 @@ public final class HeaderFields {
     return headers;
   }
 
-  private List<Header> array() throws IOException {
+  private List<Header> array() {
     List<Header> headers = new ArrayList<>();
     for (JsonToken element = json.nextToken(); element != JsonToken.END_ARRAY; element = json.nextToken()) {
       if (element != JsonToken.START_OBJECT) {
@@ -64,7 +63,7 @@ public final class HeaderFields {
     return headers;
   }
 
-  private Header header() throws IOException {
+  private Header header() {
     String key = null;
     String value = null;
     String encoding = null;
@@ -105,7 +104,7 @@ public final class HeaderFields {
     }
   }
 
-  private @Nullable String scalar(JsonToken token) throws IOException {
+  private @Nullable String scalar(JsonToken token) {
     if (!token.isScalarValue()) {
       throw error.apply("A header value must be a string");
     }

@@ -10,7 +10,6 @@ import io.ottla.common.memory.HeldMemory;
 import io.ottla.common.metadata.settings.RecordPart;
 import io.ottla.formats.json.JsonKey;
 import io.ottla.formats.json.StoredAs;
-import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.Base64;
 import java.util.function.BiFunction;
@@ -59,7 +58,7 @@ final class JsonPart {
   }
 
   /** Validates the JSON value at the parser's current token, and advances to its last token. */
-  void read(JsonParser json) throws IOException {
+  void read(JsonParser json) {
     JsonToken token = json.currentToken();
     if (token == JsonToken.VALUE_NULL) {
       return;
@@ -83,7 +82,7 @@ final class JsonPart {
 
   /** Reads {@code key_encoding} or {@code value_encoding}, and returns it. */
   @Nullable
-  StoredAs readEncoding(JsonParser json) throws IOException {
+  StoredAs readEncoding(JsonParser json) {
     encoding = json.currentToken() == JsonToken.VALUE_NULL ? null : switch (json.getString()) {
       case "text" -> StoredAs.TEXT;
       case "base64" -> StoredAs.BASE64;
@@ -92,7 +91,7 @@ final class JsonPart {
     return encoding;
   }
 
-  void readSchemaId(JsonParser json) throws IOException {
+  void readSchemaId(JsonParser json) {
     if (json.currentToken() != JsonToken.VALUE_NULL) {
       schemaId = SchemaOptions.positiveNumber(json.getString());
       if (schemaId == null) {
@@ -101,7 +100,7 @@ final class JsonPart {
     }
   }
 
-  void readMessage(JsonParser json) throws IOException {
+  void readMessage(JsonParser json) {
     if (json.currentToken() != JsonToken.VALUE_NULL && json.currentToken() != JsonToken.VALUE_STRING) {
       throw malformed("'" + part.label() + "_message' must be a string");
     }

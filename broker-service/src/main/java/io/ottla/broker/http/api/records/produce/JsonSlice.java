@@ -4,7 +4,6 @@ import io.ottla.broker.http.api.JsonErrors;
 import io.ottla.common.error.ErrorCode;
 import io.ottla.common.error.OttlaException;
 import io.ottla.formats.json.JsonLimits;
-import java.io.IOException;
 import java.util.Map;
 import tools.jackson.core.JacksonException;
 import tools.jackson.core.JsonParser;
@@ -25,7 +24,7 @@ record JsonSlice(byte[] body, int from, int to, int line) {
 
   @FunctionalInterface
   interface Reading {
-    void read(JsonParser json) throws IOException;
+    void read(JsonParser json);
   }
 
   /** Allows duplicate names in values, as the other produce endpoints do. */
@@ -54,7 +53,7 @@ record JsonSlice(byte[] body, int from, int to, int line) {
         int failed = line - 1 + at.getLineNr();
         throw error(ErrorCode.INVALID_REQUEST, JsonErrors.describe(e, failed, at.getColumnNr()), failed);
       }
-    } catch (IOException | IllegalStateException e) {
+    } catch (IllegalStateException e) {
       // The parser reads from an array, so the only remaining cause is its guard against hash collisions of names.
       throw error(ErrorCode.INVALID_REQUEST, "Malformed JSON at or after line " + line + ".", line);
     }

@@ -14,7 +14,6 @@ import io.ottla.formats.Timestamps;
 import io.ottla.formats.json.StoredAs;
 import io.ottla.formats.json.Utf8;
 import io.ottla.formats.text.ByteScan;
-import java.io.IOException;
 import java.math.BigDecimal;
 import java.util.Base64;
 import java.util.List;
@@ -112,7 +111,7 @@ public final class ProduceParser {
     return records;
   }
 
-  private List<ProducerRecord> request(JsonParser json) throws IOException {
+  private List<ProducerRecord> request(JsonParser json) {
     JsonToken first = json.nextToken();
     if (first == null) {
       throw ErrorCode.INCOMPLETE_REQUEST.exception("The request body is empty; it must be an object with 'records'.");
@@ -149,7 +148,7 @@ public final class ProduceParser {
     return records;
   }
 
-  private List<ProducerRecord> records(JsonParser json, JsonToken token) throws IOException {
+  private List<ProducerRecord> records(JsonParser json, JsonToken token) {
     if (token != JsonToken.START_ARRAY) {
       throw ErrorCode.MALFORMED_BODY.exception("'records' must be an array.");
     }
@@ -169,7 +168,7 @@ public final class ProduceParser {
     return records;
   }
 
-  private void record(JsonParser json, ProducerRecords records) throws IOException {
+  private void record(JsonParser json, ProducerRecords records) {
     Integer partition = urlPartition;
     Long timestamp = null;
     Long delayMs = null;
@@ -239,7 +238,7 @@ public final class ProduceParser {
         key, value, headers);
   }
 
-  private void part(JsonParser json, JsonToken token, RecordPart part) throws IOException {
+  private void part(JsonParser json, JsonToken token, RecordPart part) {
     boolean isKey = part == RecordPart.KEY;
     if (format == EmbeddedFormat.JSON) {
       (isKey ? jsonKey : jsonValue).read(json);
@@ -249,7 +248,7 @@ public final class ProduceParser {
   }
 
   /** Reads {@code key_encoding} or {@code value_encoding}, and returns whether the format permits it. */
-  private boolean encoding(JsonParser json, JsonPart part) throws IOException {
+  private boolean encoding(JsonParser json, JsonPart part) {
     if (!envelope.acceptsReadRecords()) {
       json.skipChildren();
       return false;
@@ -258,7 +257,7 @@ public final class ProduceParser {
   }
 
   /** Consumes any other field, and returns whether a read, a tail, a search or a queue adds it to a record. */
-  private boolean fieldOfRead(JsonParser json, String name) throws IOException {
+  private boolean fieldOfRead(JsonParser json, String name) {
     boolean known = envelope.acceptsReadRecords();
     switch (known ? name : "") {
       case "key_schema_id" -> jsonKey.readSchemaId(json);
@@ -281,8 +280,7 @@ public final class ProduceParser {
   }
 
   private void textOrBinary(JsonParser json, JsonToken token, EmbeddedFormat as, String what,
-      ProducerRecords.Bytes bytes)
-      throws IOException {
+      ProducerRecords.Bytes bytes) {
     if (token == JsonToken.VALUE_NULL) {
       bytes.set(null);
       return;
@@ -304,12 +302,12 @@ public final class ProduceParser {
   }
 
   /** Validates the current string and returns its end index. The parser does not read the string's bytes again. */
-  private int end(JsonParser json) throws IOException {
+  private int end(JsonParser json) {
     json.finishToken();
     return CompactJson.endOfString(body, start(json)) + 1;
   }
 
-  private byte[] text(JsonParser json, JsonToken token, String what) throws IOException {
+  private byte[] text(JsonParser json, JsonToken token, String what) {
     if (token != JsonToken.VALUE_STRING) {
       throw ErrorCode.INCOMPLETE_REQUEST
           .exception("Because the embedded format is 'text', the " + what + " must be a string");
@@ -321,7 +319,7 @@ public final class ProduceParser {
     return utf8;
   }
 
-  private byte[] base64(JsonParser json, JsonToken token, String what) throws IOException {
+  private byte[] base64(JsonParser json, JsonToken token, String what) {
     if (token == JsonToken.VALUE_STRING) {
       try {
         return Base64.getDecoder().decode(json.getString());
@@ -332,7 +330,7 @@ public final class ProduceParser {
     throw ErrorCode.INVALID_BASE64.exception(inRecord("The " + what + " is not a base64 string"));
   }
 
-  private @Nullable Integer partition(JsonParser json, JsonToken token) throws IOException {
+  private @Nullable Integer partition(JsonParser json, JsonToken token) {
     if (token == JsonToken.VALUE_NULL) {
       return urlPartition;
     }
@@ -350,7 +348,7 @@ public final class ProduceParser {
     return partition;
   }
 
-  private @Nullable Long delay(JsonParser json, JsonToken token) throws IOException {
+  private @Nullable Long delay(JsonParser json, JsonToken token) {
     try {
       return token == JsonToken.VALUE_NULL ? null : number(json, token).longValueExact();
     } catch (ArithmeticException | NumberFormatException e) {
@@ -358,7 +356,7 @@ public final class ProduceParser {
     }
   }
 
-  private @Nullable Long timestamp(JsonParser json, JsonToken token, String field) throws IOException {
+  private @Nullable Long timestamp(JsonParser json, JsonToken token, String field) {
     if (token == JsonToken.VALUE_NULL) {
       return null;
     }
@@ -381,13 +379,13 @@ public final class ProduceParser {
   }
 
   /** Parses the timestamp of a read record, which need not be plausible. A record without a timestamp has -1. */
-  private static @Nullable Long storedTimestamp(JsonParser json) throws IOException {
+  private static @Nullable Long storedTimestamp(JsonParser json) {
     long timestamp = json.getLongValue();
     return timestamp < 0 ? null : timestamp;
   }
 
   /** Parses a number. It may be quoted or end in ".0", because data frames and spreadsheets write integers that way. */
-  private static BigDecimal number(JsonParser json, JsonToken token) throws IOException {
+  private static BigDecimal number(JsonParser json, JsonToken token) {
     if (token.isNumeric() || token == JsonToken.VALUE_STRING) {
       return new BigDecimal(json.getString().strip());
     }

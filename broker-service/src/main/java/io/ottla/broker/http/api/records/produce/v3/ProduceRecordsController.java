@@ -190,7 +190,7 @@ public final class ProduceRecordsController {
       'message':'Bad Request: data="!" is not a valid base64 string.','outcome':'refused'}]}""")
   record BatchReport(List<RecordReport.Written> successes, List<RecordReport.Failed> failures) {}
 
-  private List<RecordDocument> entries(JsonParser json, byte[] body) throws IOException {
+  private List<RecordDocument> entries(JsonParser json, byte[] body) {
     JsonToken first = json.nextToken();
     if (first != null && first != JsonToken.START_OBJECT) {
       throw ErrorCode.MALFORMED_BODY.exception("The request body must be an object with 'entries'.");

@@ -114,7 +114,7 @@ record RecordDocument(@Nullable String id, Part key, Part value, @Nullable Produ
 
   /** Returns the content of a JSON string, or null for any other value. */
   static @Nullable String text(byte[] json) {
-    return JsonInput.read(json, parser -> parser.nextToken() == JsonToken.VALUE_STRING ? parser.getText() : null);
+    return JsonInput.read(json, parser -> parser.nextToken() == JsonToken.VALUE_STRING ? parser.getString() : null);
   }
 
   private static Part part(byte[] json, boolean isKey) {
