@@ -61,11 +61,11 @@ final class BoundedKeywords {
       case "const" -> oneOf(List.of(argument), "must be " + quote(argument), compilation);
       case "enum" -> oneOf(argument, "must be one of " + quote(argument), compilation);
       case "uniqueItems" -> rule("must have only unique items",
-          (value, budget) -> !argument.asBoolean() || !value.isArray() || isUnique(value, budget));
+          (value, budget) -> !argument.asBoolean(false) || !value.isArray() || isUnique(value, budget));
       // In draft-04 and OpenAPI 3.0, a boolean makes the adjacent bound exclusive.
-      case "minimum" -> schema.path("exclusiveMinimum").booleanValue() ? greaterThan(argument)
+      case "minimum" -> schema.path("exclusiveMinimum").booleanValue(false) ? greaterThan(argument)
           : bound(argument, "at least", order -> order >= 0);
-      case "maximum" -> schema.path("exclusiveMaximum").booleanValue() ? lessThan(argument)
+      case "maximum" -> schema.path("exclusiveMaximum").booleanValue(false) ? lessThan(argument)
           : bound(argument, "at most", order -> order <= 0);
       case "exclusiveMinimum" -> greaterThan(argument);
       case "exclusiveMaximum" -> lessThan(argument);
@@ -75,8 +75,8 @@ final class BoundedKeywords {
   }
 
   static Rule pattern(JsonNode argument, SchemaPattern pattern) {
-    return rule("must match the pattern " + Violation.shorten(argument.asString(), 200),
-        (value, _) -> !value.isString() || pattern.matches(value.stringValue(null)));
+    return rule("must match the pattern " + Violation.shorten(argument.stringValue(), 200),
+        (value, _) -> !value.isString() || pattern.matches(value.stringValue()));
   }
 
   static Rule propertyNames(Schema names) {
@@ -145,7 +145,7 @@ final class BoundedKeywords {
 
   /** Uses modular exponentiation, so that the work does not grow with the difference between the exponents. */
   private static Rule multipleOf(JsonNode argument) {
-    BigDecimal divisor = argument.decimalValue().stripTrailingZeros();
+    BigDecimal divisor = argument.decimalValue(BigDecimal.ZERO).stripTrailingZeros();
     if (divisor.signum() <= 0) {
       throw new UnusableInputException("multipleOf " + quote(argument) + " is not a positive number");
     }

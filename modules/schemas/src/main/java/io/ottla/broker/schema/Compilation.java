@@ -19,9 +19,12 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.function.Predicate;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import tools.jackson.databind.JsonNode;
-import tools.jackson.databind.node.IntNode;
+import tools.jackson.databind.node.ArrayNode;
+import tools.jackson.databind.node.JsonNodeFactory;
+import tools.jackson.databind.node.ObjectNode;
 
 /**
  * The compilation of one schema with the library. It decorates every keyword, so that both the compilation and each
@@ -34,8 +37,7 @@ final class Compilation {
   /** Annotations that the library would assert, and keywords that are not part of JSON Schema. */
   private static final Set<String> IGNORED = Set.of("format", "contentEncoding", "contentMediaType", "readOnly",
       "writeOnly", "notAllowed", "discriminator", "propertyDependencies");
-  private static final Set<String> SIZES = Set.of("minLength", "maxLength", "minItems", "maxItems", "minProperties",
-      "maxProperties");
+  private static final JsonNodeFactory NODES = JsonNodeFactory.instance;
   static final Set<String> EXCLUSIVE_BOUNDS = Set.of("exclusiveMinimum", "exclusiveMaximum");
   /** The base for relative references in a document without $id. The domain is reserved and cannot exist. */
   private static final SchemaLocation BASE = SchemaLocation.of("https://schema.invalid/topic");
@@ -116,10 +118,19 @@ final class Compilation {
           }
           return null;
         })
-        .keywords(standard.getKeywords().values().stream()
+        .keywords(keywords(standard)
             .filter(keyword -> !(keyword instanceof AnnotationKeyword) && !IGNORED.contains(keyword.getValue()))
             .map(Decorated::new).toList())
         .build();
+  }
+
+  /** The bounds of {@code contains} also apply in draft-06 and draft-07, because stored schemas may rely on them. */
+  private static Stream<Keyword> keywords(Dialect standard) {
+    Map<String, Keyword> keywords = new HashMap<>(standard.getKeywords());
+    if (keywords.containsKey("contains")) {
+      List.of("minContains", "maxContains").forEach(name -> keywords.putIfAbsent(name, new NonValidationKeyword(name)));
+    }
+    return keywords.values().stream();
   }
 
   private SchemaPattern pattern(String source) {
@@ -151,15 +162,15 @@ final class Compilation {
     }
 
     @Override
-    public @Nullable KeywordValidator newValidator(SchemaLocation location, JsonNode argument, Schema parent,
+    public @Nullable KeywordValidator newValidator(SchemaLocation location, JsonNode written, Schema parent,
         SchemaContext context) throws Exception {
       if (finished) {
         throw new UnusableInputException("a reference leads to a subschema that was not compiled");
       }
       String name = getValue();
+      JsonNode argument = withStrings(name, written);
       int length = location.toString().length();
-      if (length > MAX_LOCATION_LENGTH || (hasUri(name)
-          && argument.asString().length() > MAX_LOCATION_LENGTH)) {
+      if (length > MAX_LOCATION_LENGTH || (hasUri(name) && argument.asString("").length() > MAX_LOCATION_LENGTH)) {
         throw new UnusableInputException("the URI of a subschema has more than " + MAX_LOCATION_LENGTH + " characters");
       }
       grow(name.equals("enum") || name.equals("const") ? NODE_BYTES + 16L * argument.toString().length()
@@ -195,12 +206,12 @@ final class Compilation {
         return union;
       }
       BoundedKeywords.Rule rule = switch (name) {
-        case "pattern" -> BoundedKeywords.pattern(argument, pattern(argument.asString()));
+        case "pattern" -> BoundedKeywords.pattern(argument, pattern(argument.stringValue()));
         case "propertyNames" -> BoundedKeywords.propertyNames(context.newSchema(location, argument, parent));
         default -> BoundedKeywords.of(name, argument, parent.getSchemaNode(), budget);
       };
       return rule != null ? new BoundedKeywords.Validator(name, location, rule)
-          : standard.newValidator(location, withinInt(name, argument), parent, context);
+          : standard.newValidator(location, argument, parent, context);
     }
   }
 
@@ -212,10 +223,29 @@ final class Compilation {
     return context.getDialect().getSpecificationVersion().getOrder() > SpecificationVersion.DRAFT_7.getOrder();
   }
 
-  /** The library would truncate a size limit to 32 bits. */
-  private static JsonNode withinInt(String keyword, JsonNode argument) {
-    return SIZES.contains(keyword) && argument.isNumber() && !argument.canConvertToInt()
-        ? IntNode.valueOf(Integer.MAX_VALUE)
-        : argument;
+  /**
+   * Converts a value to a string where a keyword needs one. The meta-schema does not check a subschema inside an
+   * unknown keyword, such as OpenAPI's {@code components}, so a stored schema can have any value there.
+   */
+  private static JsonNode withStrings(String keyword, JsonNode argument) {
+    return switch (keyword) {
+      case "$ref", "$dynamicRef", "$recursiveRef", "pattern" -> NODES.stringNode(JsonValues.text(argument));
+      case "required" -> names(argument);
+      case "dependencies", "dependentRequired" -> {
+        ObjectNode copy = NODES.objectNode();
+        argument.properties().forEach(member -> copy.set(member.getKey(), names(member.getValue())));
+        yield argument.isObject() ? copy : argument;
+      }
+      default -> argument;
+    };
+  }
+
+  private static JsonNode names(JsonNode list) {
+    if (!list.isArray()) {
+      return list;
+    }
+    ArrayNode names = NODES.arrayNode(list.size());
+    list.forEach(name -> names.add(JsonValues.text(name)));
+    return names;
   }
 }

@@ -179,8 +179,9 @@ public final class CompiledSchema {
     if (!event.hasNonNull("data_base64")) {
       return event.has("data") ? event.get("data") : NullNode.getInstance();
     }
+    String encoded = JsonValues.text(event.get("data_base64"));
     try {
-      return JsonValues.parse(ByteBuffer.wrap(Base64.getDecoder().decode(event.get("data_base64").asString())), budget);
+      return JsonValues.parse(ByteBuffer.wrap(Base64.getDecoder().decode(encoded)), budget);
     } catch (IllegalArgumentException e) {
       throw new UnusableInputException("data_base64 is not base64");
     }

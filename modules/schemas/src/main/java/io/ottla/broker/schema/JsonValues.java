@@ -3,7 +3,6 @@ package io.ottla.broker.schema;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.ottla.formats.json.JsonDefaults;
-import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.CharBuffer;
 import java.nio.charset.CharacterCodingException;
@@ -54,17 +53,18 @@ final class JsonValues {
       }
     } catch (CharacterCodingException e) {
       throw UnusableInputException.notJson("the bytes are not UTF-8");
-    } catch (StreamConstraintsException | NumberFormatException e) {
-      throw UnusableInputException.limit("it is nested too deeply, or has a number or name that is too long");
     } catch (MismatchedInputException e) {
       throw new UnusableInputException("an object has the same name twice" + position(e));
-    } catch (IOException e) {
+    } catch (JacksonException e) {
+      if (e instanceof StreamConstraintsException || e.getCause() instanceof NumberFormatException) {
+        throw UnusableInputException.limit("it is nested too deeply, or has a number or name that is too long");
+      }
       throw UnusableInputException.notJson("syntax error" + position(e));
     }
   }
 
-  private static String position(IOException failure) {
-    TokenStreamLocation at = failure instanceof JacksonException json ? json.getLocation() : null;
+  private static String position(JacksonException failure) {
+    TokenStreamLocation at = failure.getLocation();
     return at == null ? "" : " at line " + at.getLineNr() + ", column " + at.getColumnNr();
   }
 
@@ -116,7 +116,7 @@ final class JsonValues {
       }
       text.append(']');
     } else if (value.isString()) {
-      appendString(value.stringValue(null), text, budget);
+      appendString(value.stringValue(), text, budget);
     } else {
       text.append(canonicalScalar(value));
     }
@@ -125,9 +125,14 @@ final class JsonValues {
   /** Returns the {@link #canonical} text of a value that is not an object or an array. */
   static String canonicalScalar(JsonNode value) {
     if (value.isString()) {
-      return canonicalString(value.stringValue(null));
+      return canonicalString(value.stringValue());
     }
-    return (value.isNumber() ? value.decimalValue().stripTrailingZeros().toString() : value.asString()) + ',';
+    return (value.isNumber() ? value.decimalValue().stripTrailingZeros().toString() : text(value)) + ',';
+  }
+
+  /** Returns the content of a string, the JSON of another scalar, or an empty text for an object or an array. */
+  static String text(JsonNode value) {
+    return value.isNull() ? "null" : value.asString("");
   }
 
   private static String canonicalString(String string) {

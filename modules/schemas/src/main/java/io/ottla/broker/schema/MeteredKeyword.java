@@ -52,7 +52,7 @@ final class MeteredKeyword implements KeywordValidator {
     Evaluation evaluation = (Evaluation) context;
     long steps = fixedSteps + (value.isNumber() ? JsonValues.numberSteps(value) : 0) + switch (work) {
       case CONSTANT -> 0;
-      case CHARACTERS -> value.isString() ? value.stringValue(null).length() / 32 : 0;
+      case CHARACTERS -> value.isString() ? value.stringValue().length() / 32 : 0;
       case CHILDREN, ANNOTATIONS -> value.size();
       case DYNAMIC_SCOPE -> 2 * evaluation.depth();
     };

@@ -36,7 +36,7 @@ final class ReferenceGraph {
       case "if" -> List.of(argument, from.path("then"), from.path("else")).forEach(to -> link(from, to));
       case "$dynamicAnchor", "$recursiveAnchor" -> link(anchor(argument), from);
       case "$ref", "$dynamicRef", "$recursiveRef" -> unresolved
-          .add(new Reference(keyword, from, argument.asString(), new RefValidator(location, argument, parent, context)));
+          .add(new Reference(keyword, from, argument.stringValue(), new RefValidator(location, argument, parent, context)));
       default -> {
         // The other keywords apply their subschemas to parts of the value.
       }
@@ -51,10 +51,10 @@ final class ReferenceGraph {
       link(reference.from(), target);
       if (reference.keyword().equals("$ref")) {
         subschemas.addTarget(reference.from(), target);
-      } else if (reference.keyword().equals("$recursiveRef") && target.path("$recursiveAnchor").asBoolean()) {
+      } else if (reference.keyword().equals("$recursiveRef") && target.path("$recursiveAnchor").asBoolean(false)) {
         link(reference.from(), anchor(target.path("$recursiveAnchor")));
       } else if (reference.keyword().equals("$dynamicRef") && target.has("$dynamicAnchor")
-          && reference.uri().endsWith("#" + target.path("$dynamicAnchor").asString())) {
+          && reference.uri().endsWith("#" + JsonValues.text(target.path("$dynamicAnchor")))) {
         link(reference.from(), anchor(target.path("$dynamicAnchor")));
       }
     }

@@ -98,7 +98,7 @@ final class ShapeAnalysis {
 
   private static Shape required(JsonNode names) {
     Set<String> required = new LinkedHashSet<>();
-    names.forEach(name -> required.add(name.asString()));
+    names.forEach(name -> required.add(JsonValues.text(name)));
     return new Shape(Shape.ANY.types(), required, Map.of());
   }
 
@@ -129,7 +129,7 @@ final class ShapeAnalysis {
   private static Set<JsonNodeType> types(JsonNode argument) {
     Set<JsonNodeType> types = EnumSet.noneOf(JsonNodeType.class);
     for (JsonNode name : argument.isArray() ? argument : List.of(argument)) {
-      switch (name.asString()) {
+      switch (JsonValues.text(name)) {
         case "object" -> types.add(JsonNodeType.OBJECT);
         case "array" -> types.add(JsonNodeType.ARRAY);
         case "string" -> types.add(JsonNodeType.STRING);

@@ -18,7 +18,7 @@ final class Subschemas {
 
   /** Returns whether a subschema has OpenAPI 3.0's {@code "nullable": true}. */
   static boolean isNullable(JsonNode schema) {
-    return schema.path("nullable").booleanValue();
+    return schema.path("nullable").booleanValue(false);
   }
 
   void addKeyword(JsonNode schema, String name, JsonNode argument) {

@@ -166,6 +166,7 @@ class CompiledSchemaTest {
       {'items':{'$schema':'D4','type':'null'}}                                                      | [null] | [1]
       {'$schema':'http://json-schema.org/schema#','type':'null'}                                    | null   | 1
       {'$schema':'https://spec.openapis.org/oas/3.1/dialect/base','type':'null'}                    | null   | 1
+      {'$schema':'D7','contains':{'type':'null'},'minContains':0,'maxContains':1}                | [1]    | [null,null]
       {'id':'Order','type':'null'}                                                                  | null   | 1
       {'items':{'maximum':1,'exclusiveMaximum':true}}                                               | [0]    | [1]
       {'$ref':'#/components/a','components':{'a':{'minimum':1,'exclusiveMinimum':true}}}            | 2      | 1
@@ -192,6 +193,31 @@ class CompiledSchemaTest {
     assertThat(violations(schema, "['a',null]")).isEmpty();
     assertThat(violations(schema, "[null,1]")).extracting(Violation::path).containsOnly("/1");
     assertThat(violations(schema.replace("true", "false"), "[null]")).isNotEmpty();
+  }
+
+  @ParameterizedTest
+  @CsvSource(delimiter = '|', quoteCharacter = '`', textBlock = """
+      'type':['string',null]              | 'a'                   | 1
+      'required':[null,{}]                | {'null':1,'':1}       | {'':1}
+      'dependentRequired':{'a':[null,[]]} | {'a':1,'null':1,'':1} | {'a':1,'':1}
+      'pattern':null                      | 'null'                | 'a'
+      'pattern':{},'type':'string'        | 'a'                   | 1
+      'uniqueItems':'true'                | [1,2]                 | [1,1]
+      'uniqueItems':'yes','type':'array'  | [1,1]                 | 1
+      'minLength':1.5,'type':'string'     | 'a'                   | 1
+      'nullable':'true','type':'string'   | 'a'                   | null
+      '$id':{},'type':'string'            | 'a'                   | 1
+      'type':'array','items':{'$ref':[]}  | [[]]                  | [1]
+      """)
+  void aKeywordThatTheMetaSchemaDoesNotReachMayHaveTheWrongType(String members, String valid, String invalid) {
+    String schema = "{'anyOf':[{'$ref':'#/components/a'},{'type':'boolean'}],'components':{'a':{" + members + "}}}";
+    assertThat(violations(schema, valid)).isEmpty();
+    assertThat(violations(schema, invalid)).isNotEmpty();
+  }
+
+  @Test
+  void anExponentBeyond32BitsExceedsALimit() {
+    assertThat(violations("true", "1e99999999999")).singleElement().asString().contains("too long");
   }
 
   @Test
@@ -222,6 +248,7 @@ class CompiledSchemaTest {
         .containsExactly("/amount");
     assertThat(violations(ORDER, EVENT + "'data_base64':'eyJhbW91bnQiOjF9'}", event)).isEmpty();
     assertThat(violations(ORDER, EVENT + "'data_base64':'e30='}", event)).isNotEmpty();
+    assertThat(violations(ORDER, EVENT + "'data_base64':{}}", event)).isNotEmpty();
     assertThat(violations(ORDER, EVENT + "'amount':1}", event)).isNotEmpty();
   }
 

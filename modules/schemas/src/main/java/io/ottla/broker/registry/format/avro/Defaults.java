@@ -74,9 +74,11 @@ final class Defaults {
           problemBytes += 2L * (ARRAY_HEADER_BYTES + field.defaultProblem.length());
         }
       } else if (declaration.mustBeValid()) {
-        throw new InvalidSchemaException("The Avro schema is invalid: the default "
-            + SchemaText.shorten(declaration.value().toString(), 100) + " of the field " + declaration.owner().name
-            + "." + field.name + " is not a value of " + field.type.describe() + ".");
+        // A default can be nested more deeply than toString allows.
+        String text = SchemaPrecheck.JSON.writeValueAsString(declaration.value());
+        throw new InvalidSchemaException(
+            "The Avro schema is invalid: the default " + SchemaText.shorten(text, 100) + " of the field "
+                + declaration.owner().name + "." + field.name + " is not a value of " + field.type.describe() + ".");
       }
     }
     return totalBytes + problemBytes + (long) ARRAY_HEADER_BYTES * declarations.size();
@@ -94,32 +96,32 @@ final class Defaults {
 
   /** Returns false if the value does not fit the type. */
   private boolean write(AvroType type, JsonNode value, int depth) throws IOException {
-    spend(value.isString() ? value.stringValue(null).length() : 0);
+    spend(value.isString() ? value.stringValue().length() : 0);
     if (depth > SchemaText.MAX_DEPTH || !hasFormOf(type, value)) {
       return false;
     }
     if (spelled == null && (type.decimal != null || type.ignoredDecimal)
-        && Decimal.looksLikeNumber(value.stringValue(null))) {
-      spelled = new SpelledDecimal(type, value.stringValue(null));
+        && Decimal.looksLikeNumber(value.stringValue())) {
+      spelled = new SpelledDecimal(type, value.stringValue());
     }
     switch (type.kind) {
       case NULL -> encoder.writeNull();
       case BOOLEAN -> encoder.writeBoolean(value.booleanValue());
       case INT, LONG -> encoder.writeLong(value.longValue());
-      case FLOAT -> encoder.writeFloat((float) value.asDouble());
-      case DOUBLE -> encoder.writeDouble(value.asDouble());
-      case STRING -> encoder.writeString(value.stringValue(null));
+      case FLOAT -> encoder.writeFloat((float) floatingPoint(value));
+      case DOUBLE -> encoder.writeDouble(floatingPoint(value));
+      case STRING -> encoder.writeString(value.stringValue());
       case BYTES -> {
-        byte[] bytes = value.stringValue(null).getBytes(ISO_8859_1);
+        byte[] bytes = value.stringValue().getBytes(ISO_8859_1);
         // Schemas use "" for a decimal's zero, but Avro's Java library cannot read a decimal without bytes.
         encoder.writeBytes(type.decimal != null && bytes.length == 0 ? new byte[1] : bytes);
       }
       case FIXED -> {
         spend(type.fixedSize);
         // Avro's Java reader pads or truncates the bytes, and published schemas rely on it.
-        encoder.writeFixed(Arrays.copyOf(value.stringValue(null).getBytes(ISO_8859_1), type.fixedSize));
+        encoder.writeFixed(Arrays.copyOf(value.stringValue().getBytes(ISO_8859_1), type.fixedSize));
       }
-      case ENUM -> encoder.writeEnum(type.indexes.getOrDefault(value.stringValue(null), 0));
+      case ENUM -> encoder.writeEnum(type.indexes.getOrDefault(value.stringValue(), 0));
       case ARRAY, MAP -> {
         return writeItems(type, value, depth + 1);
       }
@@ -133,6 +135,11 @@ final class Defaults {
     return true;
   }
 
+  /** An integer beyond the range of a double is infinite. */
+  private static double floatingPoint(JsonNode value) {
+    return value.isNumber() ? value.numberValue().doubleValue() : Double.parseDouble(value.stringValue());
+  }
+
   /** Checks a scalar completely, and a container without its content. */
   private static boolean hasFormOf(AvroType type, JsonNode value) {
     return switch (type.kind) {
@@ -140,10 +147,10 @@ final class Defaults {
       case BOOLEAN -> value.isBoolean();
       case INT -> value.isIntegralNumber() && value.canConvertToInt();
       case LONG -> value.isIntegralNumber() && value.canConvertToLong();
-      case FLOAT, DOUBLE -> value.isNumber() || ScalarEncoder.nonFinite(value.asString()) != null;
+      case FLOAT, DOUBLE -> value.isNumber() || ScalarEncoder.nonFinite(value.stringValue("")) != null;
       case STRING -> value.isString();
-      case BYTES, FIXED -> value.isString() && JsonStrings.latin1(value.stringValue(null)) != null;
-      case ENUM -> value.isString() && type.indexes.containsKey(value.stringValue(null));
+      case BYTES, FIXED -> value.isString() && JsonStrings.latin1(value.stringValue()) != null;
+      case ENUM -> value.isString() && type.indexes.containsKey(value.stringValue());
       case ARRAY -> value.isArray();
       case MAP, RECORD -> value.isObject();
       case UNION -> true;
@@ -159,7 +166,7 @@ final class Defaults {
 
   private boolean writeItems(AvroType type, JsonNode items, int depth) throws IOException {
     encoder.setItemCount(items.size());
-    Iterator<String> keys = items.fieldNames();
+    Iterator<String> keys = items.propertyNames().iterator();
     for (JsonNode item : items) {
       if (keys.hasNext()) {
         String key = keys.next();

@@ -8,8 +8,6 @@ import io.ottla.broker.registry.format.SchemaText;
 import io.ottla.common.memory.HeldMemory;
 import io.ottla.formats.json.JsonDefaults;
 import io.ottla.formats.text.ByteScan;
-import java.io.IOException;
-import java.io.UncheckedIOException;
 import org.jspecify.annotations.Nullable;
 import tools.jackson.core.JsonGenerator;
 import tools.jackson.core.ObjectWriteContext;
@@ -70,8 +68,6 @@ final class JsonStrings {
     }
     try (JsonGenerator json = GENERATORS.createGenerator(ObjectWriteContext.empty(), out)) {
       json.writeUTF8String(bytes, from, to - from);
-    } catch (IOException e) {
-      throw new UncheckedIOException(e);
     }
   }
 
@@ -79,8 +75,6 @@ final class JsonStrings {
   static void writeLatin1(byte[] bytes, int from, int to, PayloadOutput out) {
     try (JsonGenerator json = GENERATORS.createGenerator(ObjectWriteContext.empty(), out)) {
       json.writeString(new String(bytes, from, to - from, ISO_8859_1));
-    } catch (IOException e) {
-      throw new UncheckedIOException(e);
     }
   }
 

@@ -9,8 +9,6 @@ import io.ottla.formats.json.JsonDefaults;
 import io.ottla.formats.json.JsonLimits;
 import io.ottla.formats.text.ByteScan;
 import io.ottla.formats.text.Utf8;
-import java.io.IOException;
-import java.io.UncheckedIOException;
 import java.util.Arrays;
 import org.jspecify.annotations.Nullable;
 import tools.jackson.core.JacksonException;
@@ -79,14 +77,12 @@ final class JsonTape {
       }
     } catch (JacksonException e) {
       throw syntaxError(e.getLocation().getCharOffset());
-    } catch (IOException e) {
-      throw new UncheckedIOException(e);
     } finally {
       budget.free(to - from);
     }
   }
 
-  private void addToken(JsonParser parser, @Nullable JsonToken token, int depth) throws IOException {
+  private void addToken(JsonParser parser, @Nullable JsonToken token, int depth) {
     if (token == null) {
       throw syntaxError(end - start);
     }
@@ -108,7 +104,7 @@ final class JsonTape {
     }
   }
 
-  private void addContainer(JsonParser parser, int kind, int depth) throws IOException {
+  private void addContainer(JsonParser parser, int kind, int depth) {
     if (depth == MAX_DEPTH) {
       throw PayloadReader.tooDeep();
     }
@@ -218,8 +214,6 @@ final class JsonTape {
     }
     try (JsonParser quoted = PARSERS.createParser(ObjectReadContext.empty(), new String(bytes, from(token) - 1, length + 2, UTF_8))) {
       return quoted.nextStringValue();
-    } catch (IOException e) {
-      throw new UncheckedIOException(e);
     }
   }
 

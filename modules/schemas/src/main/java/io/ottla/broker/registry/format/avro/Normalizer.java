@@ -1,10 +1,8 @@
 package io.ottla.broker.registry.format.avro;
 
-import java.io.UncheckedIOException;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
-import tools.jackson.core.JacksonException;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.node.ObjectNode;
 
@@ -19,13 +17,9 @@ final class Normalizer {
   }
 
   static String normalize(String canonicalText) {
-    try {
-      JsonNode schema = SchemaPrecheck.JSON.readTree(canonicalText);
-      sortType(schema);
-      return SchemaPrecheck.JSON.writeValueAsString(schema);
-    } catch (JacksonException e) {
-      throw new UncheckedIOException(e);
-    }
+    JsonNode schema = SchemaPrecheck.JSON.readTree(canonicalText);
+    sortType(schema);
+    return SchemaPrecheck.JSON.writeValueAsString(schema);
   }
 
   private static void sortType(JsonNode type) {

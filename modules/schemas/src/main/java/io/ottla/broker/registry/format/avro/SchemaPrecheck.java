@@ -3,8 +3,6 @@ package io.ottla.broker.registry.format.avro;
 import io.ottla.broker.registry.format.InvalidSchemaException;
 import io.ottla.broker.registry.format.SchemaText;
 import io.ottla.formats.json.JsonDefaults;
-import java.io.IOException;
-import java.io.UncheckedIOException;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.LinkedHashMap;
@@ -96,8 +94,6 @@ final class SchemaPrecheck {
       TokenStreamLocation at = e.getLocation();
       throw invalid("it is not JSON" + (at == null ? "" : " at line " + at.getLineNr() + ", column " + at.getColumnNr())
           + ": " + e.getOriginalMessage());
-    } catch (IOException e) {
-      throw new UncheckedIOException(e);
     }
   }
 
@@ -106,12 +102,12 @@ final class SchemaPrecheck {
     if (++types > MAX_TYPES) {
       throw tooComplex(MAX_TYPES + " uses of types");
     }
-    if (type.isString() && !PRIMITIVES.contains(type.stringValue(null))) {
-      owner.uses.add(new Use(fullName(type.stringValue(null), namespace), type.stringValue(null), depth));
+    if (type.isString() && !PRIMITIVES.contains(type.stringValue())) {
+      owner.uses.add(new Use(fullName(type.stringValue(), namespace), type.stringValue(), depth));
     } else if (type.isArray()) {
       type.forEach(branch -> scan(branch, namespace, owner, depth));
     } else {
-      switch (type.path("type").asString()) {
+      switch (type.path("type").stringValue("")) {
         case "array" -> scanElement(type.path("items"), namespace, owner, depth + 1);
         case "map" -> scanElement(type.path("values"), namespace, owner, depth + 1);
         case "record", "error", "enum", "fixed" -> scanDefinition(type, namespace, owner, depth);
@@ -128,7 +124,7 @@ final class SchemaPrecheck {
 
   private void scanDefinition(JsonNode type, String enclosingNamespace, Node owner, int depth) {
     String name = fullName(text(type.path("name"), "a named type has no name"),
-        type.path("namespace").isString() ? type.path("namespace").stringValue(null) : enclosingNamespace);
+        type.path("namespace").stringValue(enclosingNamespace));
     String namespace = name.substring(0, Math.max(0, name.lastIndexOf('.')));
     if (checksNames) {
       Arrays.stream(name.split("\\.", -1)).forEach(part -> checkName(part, name));
@@ -136,8 +132,8 @@ final class SchemaPrecheck {
     owner.uses.add(new Use(name, name, depth));
     // The library accepts a repeated definition if it is equal, and visits both.
     Node node = definitions.computeIfAbsent(name, _ -> new Node());
-    type.path("aliases").forEach(alias -> fullName(alias.asString(), namespace));
-    switch (type.path("type").asString()) {
+    type.path("aliases").forEach(alias -> fullName(alias.asString(""), namespace));
+    switch (type.path("type").stringValue("")) {
       case "enum" -> type.path("symbols")
           .forEach(symbol -> checkName(text(symbol, "a symbol of " + name + " is not a string"), name));
       case "fixed" -> {
@@ -156,7 +152,7 @@ final class SchemaPrecheck {
     if (!value.isString()) {
       throw invalid(problem);
     }
-    return value.stringValue(null);
+    return value.stringValue();
   }
 
   private String fullName(String name, String namespace) {

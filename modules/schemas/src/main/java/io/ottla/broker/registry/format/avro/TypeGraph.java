@@ -10,7 +10,6 @@ import org.apache.avro.JsonProperties;
 import org.apache.avro.LogicalType;
 import org.apache.avro.LogicalTypes;
 import org.apache.avro.Schema;
-import org.apache.avro.util.internal.Accessor;
 
 /** Builds the graph of {@link AvroType} nodes from the library's schema, and estimates its heap size. */
 final class TypeGraph {
@@ -147,7 +146,7 @@ final class TypeGraph {
       bytes += FIELD_BYTES + field.quotedName.length;
       record.fields[source.pos()] = field;
       if (source.hasDefaultValue()) {
-        defaults.add(record, field, Accessor.defaultValue(source), strict && !referenced.contains(record.name));
+        defaults.add(record, field, DeclaredDefault.of(source), strict && !referenced.contains(record.name));
       }
     }
   }

@@ -88,8 +88,7 @@ final class Documents {
   }
 
   private static String id(JsonNode schema, Draft draft) {
-    JsonNode id = schema.path(draft == Draft.V4 ? "id" : "$id");
-    return id.isString() ? id.stringValue(null) : "";
+    return schema.path(draft == Draft.V4 ? "id" : "$id").stringValue("");
   }
 
   /** Also searches unknown keywords, because a reference can point into them. */
@@ -137,7 +136,7 @@ final class Documents {
         schema.resource().anchors.putIfAbsent(name, schema);
       }
     }
-    if (node.path("$dynamicAnchor").isString() || node.path("$recursiveAnchor").booleanValue()) {
+    if (node.path("$dynamicAnchor").isString() || node.path("$recursiveAnchor").booleanValue(false)) {
       String name = node.path("$dynamicAnchor").asString("");
       schema.resource().dynamicAnchors.putIfAbsent(name, schema);
       dynamicAnchors.computeIfAbsent(name, _ -> new ArrayList<>()).add(schema);

@@ -73,7 +73,7 @@ final class Keywords {
   void define(Subschema schema) {
     Location location = position.location();
     // OpenAPI 3.0's nullable has the same meaning as in a topic's schema.
-    boolean nullable = get("nullable").booleanValue();
+    boolean nullable = get("nullable").booleanValue(false);
     Subschema own = nullable ? new Subschema(location) : schema;
     reference("$ref");
     if (!has("$ref") || position.draft().isAtLeast(Draft.V2019)) {
@@ -100,7 +100,7 @@ final class Keywords {
     if (!expect(keyword, JsonNode::isString, "a string")) {
       return;
     }
-    String uri = get(keyword).stringValue(null);
+    String uri = get(keyword).stringValue();
     Documents.Position target = documents.resolve(position, uri);
     if (target == null) {
       malformed(keyword, Location.shorten(uri) + " is neither in this schema nor in its references. Brokers never "
@@ -121,7 +121,7 @@ final class Keywords {
     if (expect("type", Keywords::isType, "the name of a JSON type, or an array of such names")) {
       Set<JsonType> types = EnumSet.noneOf(JsonType.class);
       for (JsonNode name : get("type").isArray() ? get("type") : List.of(get("type"))) {
-        types.addAll(requireNonNull(TYPES.get(name.stringValue(null))));
+        types.addAll(requireNonNull(TYPES.get(name.stringValue())));
       }
       constraints.add(new Types(types));
     }
@@ -140,14 +140,14 @@ final class Keywords {
       constraints.add(new MultipleOf(get("multipleOf").decimalValue()));
     }
     if (expect("pattern", JsonNode::isString, "a string")) {
-      translator.addPattern(get("pattern").stringValue(null));
-      constraints.add(new Matches(get("pattern").stringValue(null)));
+      translator.addPattern(get("pattern").stringValue());
+      constraints.add(new Matches(get("pattern").stringValue()));
     }
   }
 
   private static boolean isType(JsonNode node) {
     return node.isArray() ? !node.isEmpty() && node.valueStream().allMatch(name -> name.isString() && isType(name))
-        : node.isString() && TYPES.containsKey(node.stringValue(null));
+        : node.isString() && TYPES.containsKey(node.stringValue());
   }
 
   private void values() {
@@ -170,7 +170,8 @@ final class Keywords {
   /** In draft-04 and OpenAPI 3.0, a boolean makes the adjacent bound exclusive. */
   private void valueBounds(String inclusive, String exclusive, boolean upper) {
     if (expect(inclusive, JsonNode::isNumber, "a number")) {
-      constraints.add(new Bound(Measure.VALUE, upper, get(inclusive).decimalValue(), get(exclusive).booleanValue()));
+      boolean isExclusive = get(exclusive).booleanValue(false);
+      constraints.add(new Bound(Measure.VALUE, upper, get(inclusive).decimalValue(), isExclusive));
     }
     if (!get(exclusive).isBoolean() && expect(exclusive, JsonNode::isNumber, "a number")) {
       constraints.add(new Bound(Measure.VALUE, upper, get(exclusive).decimalValue(), true));
@@ -291,8 +292,7 @@ final class Keywords {
     }
     SortedMap<String, Subschema> schemas = new TreeMap<>();
     Documents.Position object = documents.child(position, keyword);
-    object.node().fieldNames()
-        .forEachRemaining(name -> schemas.put(name, translator.subschema(documents.child(object, name))));
+    object.node().propertyNames().forEach(name -> schemas.put(name, translator.subschema(documents.child(object, name))));
     return schemas;
   }
 

@@ -6,19 +6,19 @@ import io.ottla.broker.registry.format.compatibility.jsonschema.Constant;
 import io.ottla.broker.registry.format.compatibility.jsonschema.JsonType;
 import io.ottla.broker.registry.format.compatibility.jsonschema.SchemaPrinter;
 import io.ottla.formats.json.JsonDefaults;
-import java.io.IOException;
-import java.io.UncheckedIOException;
 import java.math.BigDecimal;
 import java.util.Map;
 import tools.jackson.core.JacksonException;
 import tools.jackson.core.JsonParser;
 import tools.jackson.core.JsonToken;
+import tools.jackson.core.StreamReadFeature;
 import tools.jackson.core.TokenStreamLocation;
 import tools.jackson.core.exc.StreamConstraintsException;
 import tools.jackson.core.json.JsonFactory;
 import tools.jackson.databind.DeserializationFeature;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.ObjectMapper;
+import tools.jackson.databind.ObjectReader;
 import tools.jackson.databind.cfg.JsonNodeFeature;
 import tools.jackson.databind.node.ArrayNode;
 import tools.jackson.databind.node.JsonNodeFactory;
@@ -35,6 +35,7 @@ final class SchemaJson {
       .mapper(JsonDefaults.factory().disable(JsonFactory.Feature.CANONICALIZE_PROPERTY_NAMES).build())
       .enable(DeserializationFeature.USE_BIG_DECIMAL_FOR_FLOATS, DeserializationFeature.FAIL_ON_TRAILING_TOKENS)
       .disable(JsonNodeFeature.STRIP_TRAILING_BIGDECIMAL_ZEROES).build();
+  private static final ObjectReader UNIQUE_NAMES = MAPPER.reader().with(StreamReadFeature.STRICT_DUPLICATE_DETECTION);
 
   private int values;
   private long characters;
@@ -48,22 +49,20 @@ final class SchemaJson {
     try {
       scan(text, strict);
       return MAPPER.readTree(text);
-    } catch (StreamConstraintsException | NumberFormatException e) {
-      throw InvalidSchemaException.tooLarge("The JSON Schema has a number or a name that is too large.");
     } catch (JacksonException e) {
+      if (e instanceof StreamConstraintsException || e.getCause() instanceof NumberFormatException) {
+        throw InvalidSchemaException.tooLarge("The JSON Schema has a number or a name that is too large.");
+      }
       TokenStreamLocation at = e.getLocation();
       throw new InvalidSchemaException("The JSON Schema is not valid JSON"
           + (at == null ? "" : " at line " + at.getLineNr() + ", column " + at.getColumnNr()) + ": "
           + e.getOriginalMessage());
-    } catch (IOException e) {
-      throw new UncheckedIOException(e);
     }
   }
 
   /** Checks the limits before the tree is built. */
-  private void scan(String text, boolean strict) throws IOException {
-    try (JsonParser parser = MAPPER.createParser(text)) {
-      parser.configure(JsonParser.Feature.STRICT_DUPLICATE_DETECTION, strict);
+  private void scan(String text, boolean strict) {
+    try (JsonParser parser = (strict ? UNIQUE_NAMES : MAPPER.reader()).createParser(text)) {
       for (JsonToken token = parser.nextToken(); token != null; token = parser.nextToken()) {
         if (parser.streamReadContext().getNestingDepth() > SchemaText.MAX_DEPTH) {
           throw InvalidSchemaException
@@ -107,7 +106,7 @@ final class SchemaJson {
     String json = append(value, new StringBuilder()).toString();
     return switch (value.getNodeType()) {
       case NUMBER -> new Constant(isInteger(value) ? JsonType.INTEGER : JsonType.FRACTION, json, value.decimalValue());
-      case STRING -> new Constant(JsonType.STRING, json, value.stringValue(null));
+      case STRING -> new Constant(JsonType.STRING, json, value.stringValue());
       case BOOLEAN -> new Constant(JsonType.BOOLEAN, json, null);
       case ARRAY -> new Constant(JsonType.ARRAY, json, null);
       case OBJECT -> new Constant(JsonType.OBJECT, json, null);
@@ -124,7 +123,7 @@ final class SchemaJson {
     if (value.isNumber()) {
       return text.append(SchemaPrinter.number(value.decimalValue()));
     } else if (!value.isContainer()) {
-      return text.append(value.isString() ? SchemaPrinter.quote(value.stringValue(null)) : value.asString());
+      return text.append(value.isString() ? SchemaPrinter.quote(value.stringValue()) : value.asString("null"));
     }
     text.append(value.isArray() ? '[' : '{');
     if (value.isArray()) {

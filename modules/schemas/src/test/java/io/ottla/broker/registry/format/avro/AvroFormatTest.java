@@ -69,11 +69,28 @@ class AvroFormatTest {
 
   @ParameterizedTest
   @ValueSource(strings = {" ", "{", "'int' 'int'", "7", "{'type':'record'}", "{'type':'array'}", "['int','int']",
-      "[['int']]", "{'type':'fixed','name':'F','size':-1}", "{'type':'enum','name':'E','symbols':[1]}",
+      "[['int']]", "{'type':{}}", "{'type':'fixed','name':'F','size':1,'aliases':[{}]}",
+      "{'type':'fixed','name':'F','size':-1}", "{'type':'enum','name':'E','symbols':[1]}",
       "{'type':'int','p':'\\ud800'}", "{'type':'record','name':'R','fields':[{'name':'f','type':'int','order':1}]}",
       "{'type':'record','name':'R','fields':[{'name':'f','type':'R','default':{}}]}"})
   void anInvalidSchemaIsRejected(String schema) {
     assertThat(rejection(schema).isTooLarge()).isFalse();
+  }
+
+  @Test
+  void aDefaultBeyondTheRangeOfADoubleIsInfinite() {
+    for (String number : List.of("1e999", "9".repeat(400))) {
+      ParsedSchema schema = Avro.parse(Avro.record("R", Avro.field("f", "['string','double']", number)));
+      assertThat(Avro.encode(schema, JsonMapping.PLAIN, "{}")).containsExactly(2, 0, 0, 0, 0, 0, 0, 0xF0, 0x7F);
+    }
+  }
+
+  @Test
+  void anArrayIsNotTheDefaultOfADouble() {
+    for (int depth : new int[] {1, 505}) {
+      String array = "[".repeat(depth) + "]".repeat(depth);
+      assertThat(rejection(Avro.record("R", Avro.field("f", "'double'", array)))).hasMessageContaining("not a value");
+    }
   }
 
   @Test

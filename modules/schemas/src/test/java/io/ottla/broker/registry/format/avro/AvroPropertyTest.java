@@ -149,12 +149,12 @@ class AvroPropertyTest {
     }
   }
 
-  private static boolean hasRepeatedKey(String json) throws IOException {
+  private static boolean hasRepeatedKey(String json) {
     try {
       SchemaPrecheck.JSON.reader().with(StreamReadFeature.STRICT_DUPLICATE_DETECTION).readTree(json);
       return false;
     } catch (StreamReadException e) {
-      assertThat(e).hasMessageContaining("Duplicate field");
+      assertThat(e).hasMessageContaining("Duplicate Object property");
       return true;
     }
   }

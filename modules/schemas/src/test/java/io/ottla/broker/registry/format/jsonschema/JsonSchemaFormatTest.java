@@ -50,6 +50,27 @@ class JsonSchemaFormatTest {
   }
 
   @Test
+  void anExponentBeyond32BitsIsTooLarge() {
+    assertTooLarge("{'minimum':1e99999999999}");
+  }
+
+  @Test
+  void nullIsNotTheEmptyString() {
+    ParsedSchema schema = Schemas.parse("{'enum':[null,[null]]}");
+
+    assertThat(List.of("null", "[null]")).allMatch(value -> Schemas.accepts(schema, value));
+    assertThat(List.of("''", "[]", "['']")).noneMatch(value -> Schemas.accepts(schema, value));
+  }
+
+  @Test
+  void flagsAndAnchorsOfAnotherTypeHaveNoEffect() {
+    ParsedSchema schema = Schemas.imported("{'type':'string','nullable':'true','$recursiveAnchor':'a','$anchor':{}}");
+
+    assertThat(Schemas.accepts(schema, "'a'")).isTrue();
+    assertThat(Schemas.accepts(schema, "null")).isFalse();
+  }
+
+  @Test
   void withoutMemoryForTheCompilerAValidationFailsAndCanBeRetried() {
     ParsedSchema schema = Schemas.parse("{'const':'" + "x".repeat(10_000) + "'}");
     MemoryBudget requests = new MemoryBudget(4 << 20);

@@ -23,7 +23,6 @@ import io.ottla.broker.registry.format.PayloadCodec;
 import io.ottla.broker.registry.format.protobuf.codec.MessageTypes;
 import io.ottla.formats.json.JsonDefaults;
 import java.io.IOException;
-import java.io.UncheckedIOException;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.stream.IntStream;
@@ -318,14 +317,10 @@ final class ProtobufCodecTest {
 
   /** Removes the members that an empty order has too. */
   private static String withoutDefaults(String order) {
-    try {
-      ObjectNode members = (ObjectNode) JSON.readTree(order);
-      JsonNode empty = JSON.readTree(decode(ORDER, new byte[0]));
-      members.properties().removeIf(member -> member.getValue().equals(empty.get(member.getKey())));
-      return members.toString();
-    } catch (IOException e) {
-      throw new UncheckedIOException(e);
-    }
+    ObjectNode members = (ObjectNode) JSON.readTree(order);
+    JsonNode empty = JSON.readTree(decode(ORDER, new byte[0]));
+    members.properties().removeIf(member -> member.getValue().equals(empty.get(member.getKey())));
+    return members.toString();
   }
 
   private static ByteString field(int number, ByteString value) {

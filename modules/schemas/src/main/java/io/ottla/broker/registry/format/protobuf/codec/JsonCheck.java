@@ -8,8 +8,6 @@ import com.google.protobuf.Descriptors.OneofDescriptor;
 import io.ottla.broker.registry.format.InvalidPayloadException;
 import io.ottla.broker.registry.format.PayloadBudget;
 import io.ottla.formats.json.JsonDefaults;
-import java.io.IOException;
-import java.io.UncheckedIOException;
 import java.nio.ByteBuffer;
 import java.nio.CharBuffer;
 import java.util.HashMap;
@@ -80,12 +78,10 @@ final class JsonCheck {
       return check.checked.toString();
     } catch (JacksonException e) {
       throw new InvalidPayloadException("", "it is not valid JSON: " + e.getOriginalMessage());
-    } catch (IOException e) {
-      throw new UncheckedIOException(e);
     }
   }
 
-  private void message(MessageType type, int depth) throws IOException {
+  private void message(MessageType type, int depth) {
     enter(type, depth);
     switch (type.form) {
       case OBJECT -> members(type, depth, false);
@@ -108,7 +104,7 @@ final class JsonCheck {
     budget.allocate(type.bytesPerMessage + (seenTypes.add(type) ? BYTES_PER_DECLARED_FIELD * type.fields.length : 0));
   }
 
-  private void members(MessageType type, int depth, boolean isInAny) throws IOException {
+  private void members(MessageType type, int depth, boolean isInAny) {
     expect(JsonToken.START_OBJECT, "an object");
     Map<Field, Boolean> isSet = new HashMap<>();
     Map<OneofDescriptor, Field> oneofs = new HashMap<>();
@@ -155,7 +151,7 @@ final class JsonCheck {
         && (field.isNullValue || (field.descriptor.getJavaType() == MESSAGE && field.message().form == JsonForm.VALUE));
   }
 
-  private void field(Field field, int depth) throws IOException {
+  private void field(Field field, int depth) {
     budget.allocate(field.repeated ? BYTES_PER_LIST : 0);
     if (field.map) {
       map(field.message(), depth + 1);
@@ -173,7 +169,7 @@ final class JsonCheck {
     }
   }
 
-  private void map(MessageType entry, int depth) throws IOException {
+  private void map(MessageType entry, int depth) {
     expect(JsonToken.START_OBJECT, "an object");
     Set<String> keys = new HashSet<>();
     for (String key = in.nextName(); key != null; key = in.nextName()) {
@@ -192,7 +188,7 @@ final class JsonCheck {
     }
   }
 
-  private void value(Field field, int depth) throws IOException {
+  private void value(Field field, int depth) {
     budget.spend(5);
     budget.allocate(BYTES_PER_VALUE);
     if (field.descriptor.getJavaType() == MESSAGE) {
@@ -205,7 +201,7 @@ final class JsonCheck {
     }
   }
 
-  private void replaceToken(String replacement) throws IOException {
+  private void replaceToken(String replacement) {
     budget.allocate((long) BYTES_PER_JSON_BYTE * Math.max(0, replacement.length() - in.getStringLength()));
     copyUpTo((int) in.currentTokenLocation().getCharOffset());
     checked.append(replacement);
@@ -216,7 +212,7 @@ final class JsonCheck {
     checked.append(json.array(), copied, end - copied);
   }
 
-  private void dynamicValue(MessageType type, int depth) throws IOException {
+  private void dynamicValue(MessageType type, int depth) {
     switch (in.currentToken()) {
       case VALUE_NUMBER_INT, VALUE_NUMBER_FLOAT -> replaceToken(JsonScalars.checkDynamicNumber(type.fields[1], in));
       case VALUE_STRING -> JsonScalars.string(in);
@@ -228,7 +224,7 @@ final class JsonCheck {
     }
   }
 
-  private void any(int depth) throws IOException {
+  private void any(int depth) {
     expect(JsonToken.START_OBJECT, "an object");
     String url = findTypeUrl();
     if (url == null) {
@@ -248,7 +244,7 @@ final class JsonCheck {
   }
 
   /** Looks ahead with a second parser, because "@type" can follow the members that it explains. */
-  private @Nullable String findTypeUrl() throws IOException {
+  private @Nullable String findTypeUrl() {
     int start = (int) in.currentTokenLocation().getCharOffset();
     try (JsonParser ahead = JSON.createParser(ObjectReadContext.empty(), json.array(), start, json.limit() - start)) {
       ahead.nextToken();
@@ -263,7 +259,7 @@ final class JsonCheck {
   }
 
   /** A type with a JSON form of its own is in the member "value". */
-  private void valueOfAny(MessageType content, int depth) throws IOException {
+  private void valueOfAny(MessageType content, int depth) {
     budget.allocate(2L * (BYTES_PER_MEMBER + BYTES_PER_VALUE));
     Set<String> expected = new HashSet<>(Set.of(TYPE_MEMBER, "value"));
     for (String name = in.nextName(); name != null; name = in.nextName()) {

@@ -9,7 +9,6 @@ import com.google.protobuf.util.FieldMaskUtil;
 import com.google.protobuf.util.Timestamps;
 import io.ottla.broker.registry.format.InvalidPayloadException;
 import io.ottla.broker.registry.format.SchemaText;
-import java.io.IOException;
 import java.math.BigDecimal;
 import java.math.BigInteger;
 import java.text.ParseException;
@@ -43,7 +42,7 @@ final class JsonScalars {
   }
 
   /** Returns the text that the library must get instead of the token, or null if it reads the token exactly. */
-  static @Nullable String check(Field field, JsonParser in) throws IOException {
+  static @Nullable String check(Field field, JsonParser in) {
     switch (field.type) {
       case BOOL -> {
         if (!in.currentToken().isBoolean()) {
@@ -78,7 +77,7 @@ final class JsonScalars {
     }
   }
 
-  private static String numberText(Field field, JsonParser in) throws IOException {
+  private static String numberText(Field field, JsonParser in) {
     if (!in.currentToken().isNumeric() && in.currentToken() != JsonToken.VALUE_STRING) {
       throw expected("a value of the type " + field.typeName(), in);
     }
@@ -135,7 +134,7 @@ final class JsonScalars {
    * A {@code google.protobuf.Value} stores every number as a double, which must not change a large id. Returns the text
    * that the library must get instead of the token, because Gson reads some long numbers as strings.
    */
-  static String checkDynamicNumber(Field field, JsonParser in) throws IOException {
+  static String checkDynamicNumber(Field field, JsonParser in) {
     double value = floatingPoint(field, in.getString());
     if (in.currentToken() == JsonToken.VALUE_NUMBER_INT) {
       BigDecimal integer = in.getDecimalValue();
@@ -161,7 +160,7 @@ final class JsonScalars {
     }
   }
 
-  static String string(JsonParser in) throws IOException {
+  static String string(JsonParser in) {
     if (in.currentToken() != JsonToken.VALUE_STRING) {
       throw expected("a string", in);
     }
@@ -187,7 +186,7 @@ final class JsonScalars {
     }
   }
 
-  static void checkTimestamp(JsonParser in) throws IOException {
+  static void checkTimestamp(JsonParser in) {
     String text = string(in);
     String problem = "expected an RFC 3339 timestamp in the years 1 to 9999, such as \"2026-01-31T12:00:00Z\"";
     try {
@@ -198,7 +197,7 @@ final class JsonScalars {
     }
   }
 
-  static void checkDuration(JsonParser in) throws IOException {
+  static void checkDuration(JsonParser in) {
     String text = string(in);
     require(DURATION.matcher(text).matches(), "expected a duration in seconds such as \"1.5s\"");
     try {
@@ -208,7 +207,7 @@ final class JsonScalars {
     }
   }
 
-  static void checkFieldMask(JsonParser in) throws IOException {
+  static void checkFieldMask(JsonParser in) {
     String text = string(in);
     require(
         MASK_CHARACTERS.matcher(text).matches()
