@@ -2,12 +2,14 @@ package io.ottla.cluster.stored;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.ottla.cli.client.Reply;
 import io.ottla.cluster.kit.ClusterHarness;
 import io.ottla.cluster.kit.Http;
 import io.ottla.cluster.kit.Node;
 import io.ottla.cluster.kit.Operator;
 import io.ottla.cluster.kit.Waiting;
 import io.ottla.common.metadata.MetadataLevel;
+import java.math.BigDecimal;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
@@ -108,6 +110,50 @@ class LastReleaseIT {
     } finally {
       cluster.stop(failed);
     }
+  }
+
+  /** The text has characters and numbers that JSON writers encode in different ways. */
+  @Test
+  void bothVersionsComputeTheSameDigestAndRecognizeEachOthersRequests() throws Exception {
+    ClusterHarness cluster = ClusterHarness.of(3, 2);
+    Path home = ClusterHarness.place("LastReleaseIT-mixed");
+    ClusterHarness.deleteTree(home);
+    boolean failed = true;
+    try {
+      cluster.useBuildOf(released);
+      cluster.start(home);
+      restart(cluster, current, cluster.brokers().getFirst());
+      restart(cluster, current, cluster.controllers().getFirst());
+      createTopic(cluster, "mixed");
+      Map<String, Object> value = Map.of("text", "é/\u2028😀", "price", new BigDecimal("100.0"), "tiny", 1e-7);
+      Map<String, Object> requests = Map.of("/topics/mixed/records", value,
+          "/topics/mixed", Map.of("records", List.of(Map.of("key", value, "value", value))),
+          "/transactions", Map.of("records", List.of(Map.of("topic", "mixed", "key", value, "value", value))));
+      for (List<Node> brokers : List.of(cluster.brokers(), cluster.brokers().reversed())) {
+        requests.forEach((path, body) -> {
+          Map<String, String> key = Map.of("Idempotency-Key", path + brokers.getFirst().id());
+          Reply first = post(cluster, brokers.getFirst(), path, body, key);
+          Reply retry = post(cluster, brokers.getLast(), path, body, key);
+          assertThat(retry.headers().firstValue("Idempotency-Replayed")).as(path).contains("true");
+          assertThat(retry.json()).isEqualTo(first.json());
+        });
+      }
+      Map<String, Object> schema = Map.of("schema", "{\"type\":\"enum\",\"name\":\"A\",\"doc\":\"é😀\",\"symbols\":[]}",
+          "metadata", Map.of("properties", value));
+      assertThat(cluster.brokers().stream()
+          .map(broker -> post(cluster, broker, "/subjects/of-" + broker.id() + "/versions", schema, Map.of()).json()
+              .path("id").intValue()))
+          .containsOnly(1);
+      cluster.awaitEqualMetadata(LIMIT);
+      failed = false;
+    } finally {
+      cluster.stop(failed);
+    }
+  }
+
+  private static Reply post(ClusterHarness cluster, Node broker, String path, Object body, Map<String, String> headers) {
+    String url = broker.clientUrl() + path;
+    return Http.answered(url, cluster.http().send("POST", url, body, headers, LIMIT));
   }
 
   private static void createTopic(ClusterHarness cluster, String topic) {

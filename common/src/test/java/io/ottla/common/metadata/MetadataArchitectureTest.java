@@ -30,7 +30,8 @@ class MetadataArchitectureTest {
   @ArchTest
   static final ArchRule dependsOnLittle = classes().should().onlyDependOnClassesThat(resideInAnyPackage("java.lang..",
       "java.util", "java.util.function", "java.util.stream", "java.io", "java.math", "java.nio", "java.nio.charset",
-      "java.security", "org.jspecify..", "org.pcollections..", "com.fasterxml.jackson..", "io.ottla.common.id",
+      "java.security", "org.jspecify..", "org.pcollections..", "com.fasterxml.jackson.annotation", "tools.jackson..",
+      "io.ottla.formats.json", "io.ottla.common.id",
       "io.ottla.common.metadata..", "io.ottla.common.security", "io.ottla.common.text")
       .or(belongToAnyOf(Duration.class, DateTimeParseException.class, URLEncoder.class, URLDecoder.class,
           Digests.class, CRC32C.class)));
@@ -43,7 +44,7 @@ class MetadataArchitectureTest {
 
   @ArchTest
   static final ArchRule onlyTheCodecKnowsJson = classes().that().resideOutsideOfPackage("..metadata.json").should()
-      .onlyDependOnClassesThat().resideOutsideOfPackage("com.fasterxml..");
+      .onlyDependOnClassesThat().resideOutsideOfPackages("com.fasterxml..", "tools.jackson..");
 
   @ArchTest
   static final ArchRule settingsKnowNoImage = noClasses().that().resideInAPackage("..metadata.settings").should()

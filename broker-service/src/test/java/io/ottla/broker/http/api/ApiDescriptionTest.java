@@ -250,7 +250,7 @@ class ApiDescriptionTest {
   @Test
   void theExampleOfAReadAsksForReadableRecords() throws Exception {
     JsonNode read = ApiServer.document().json().path("paths").path("/topics/{topic}/partitions/{partition}/records");
-    assertThat(read.at("/get/responses/200/content").fieldNames().next())
+    assertThat(read.at("/get/responses/200/content").propertyNames().iterator().next())
         .isEqualTo("application/vnd.ottla.auto.v2+json");
   }
 

@@ -27,10 +27,11 @@ import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
-import org.springframework.boot.health.actuate.endpoint.StatusAggregator;
+import org.springframework.boot.autoconfigure.AutoConfigurations;
 import org.springframework.boot.health.contributor.Health;
 import org.springframework.boot.health.contributor.HealthIndicator;
 import org.springframework.boot.health.contributor.Status;
+import org.springframework.boot.micrometer.metrics.autoconfigure.MetricsAutoConfiguration;
 import org.springframework.boot.test.context.runner.ApplicationContextRunner;
 import org.springframework.context.ApplicationContext;
 
@@ -44,7 +45,8 @@ class ControllerResilienceTest {
   private final WireMockServer controller = new WireMockServer(options().dynamicPort().bindAddress("127.0.0.1"));
   private final ApplicationContextRunner broker = new ApplicationContextRunner()
       .withBean(MonotonicClock.class, MonotonicClock::system).withBean(MeterRegistry.class, SimpleMeterRegistry::new)
-      .withBean(StatusAggregator.class, StatusAggregator::getDefault).withUserConfiguration(ResilienceWiring.class);
+      .withConfiguration(AutoConfigurations.of(MetricsAutoConfiguration.class))
+      .withUserConfiguration(ResilienceWiring.class);
 
   @BeforeEach
   void start() {

@@ -6,7 +6,6 @@ import io.github.resilience4j.retry.RetryConfig;
 import io.github.resilience4j.retry.RetryRegistry;
 import io.ottla.broker.boot.ResilienceWiring;
 import io.ottla.common.time.MonotonicClock;
-import org.springframework.boot.health.actuate.endpoint.StatusAggregator;
 import org.springframework.context.annotation.AnnotationConfigApplicationContext;
 
 /** The production defaults of circuit breakers and retries, for brokers that tests assemble without Spring. */
@@ -17,7 +16,6 @@ public final class DefaultResilience {
   static {
     try (AnnotationConfigApplicationContext context = new AnnotationConfigApplicationContext()) {
       context.registerBean(MonotonicClock.class, MonotonicClock::system);
-      context.registerBean(StatusAggregator.class, StatusAggregator::getDefault);
       context.register(ResilienceWiring.class);
       context.refresh();
       BREAKER = context.getBean(CircuitBreakerRegistry.class).getDefaultConfig();

@@ -23,7 +23,6 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 import tools.jackson.databind.JsonNode;
-import tools.jackson.databind.node.ObjectNode;
 
 class MetadataJsonTest {
 
@@ -95,7 +94,7 @@ class MetadataJsonTest {
     for (String entry : goldenEntries()) {
       JsonNode fields = StrictMapper.MAPPER.readTree(entry).get(0);
       fields.propertyNames().forEach(name -> {
-        String json = "[" + fields.<ObjectNode>deepCopy().without(name) + "]";
+        String json = "[" + fields.asObject().deepCopy().without(name) + "]";
         if (!(catchThrowable(() -> MetadataJson.decode(json.getBytes(UTF_8))) instanceof MetadataReplayException)) {
           optional.add(fields.get("type").asString() + "." + name);
         }

@@ -24,7 +24,7 @@ class FieldPathTest {
       ab    | {'a':{'':1}}                | no field
       """)
   void aDotSeparatesNamesOrIsPartOfAName(String path, String value, String expected) throws IOException {
-    try (JsonParser json = JsonDefaults.factory().build().createParser(value.replace('\'', '"').getBytes(UTF_8))) {
+    try (JsonParser json = JsonDefaults.mapper().build().createParser(value.replace('\'', '"').getBytes(UTF_8))) {
       json.nextToken();
       FieldPath.Match match = new FieldPath(path).find(json, JsonKey::read);
 

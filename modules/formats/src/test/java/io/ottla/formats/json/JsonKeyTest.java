@@ -155,7 +155,7 @@ class JsonKeyTest {
   }
 
   private static Object parse(String json) throws IOException {
-    try (JsonParser parser = JsonDefaults.factory().build().createParser(json)) {
+    try (JsonParser parser = JsonDefaults.mapper().build().createParser(json)) {
       parser.nextToken();
       return read(parser);
     }

@@ -3,13 +3,13 @@ package io.ottla.formats.json;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
 import java.util.Random;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
+import tools.jackson.core.JacksonException;
 import tools.jackson.core.JsonParser;
 import tools.jackson.core.ObjectReadContext;
 import tools.jackson.core.json.JsonFactory;
@@ -31,7 +31,7 @@ class JsonSyntaxTest {
       parser.skipChildren();
       parser.finishToken();
       return parser.nextToken() == null;
-    } catch (IOException e) {
+    } catch (JacksonException e) {
       return false;
     }
   }

@@ -2,7 +2,6 @@ package io.ottla.formats.json;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.util.EnumMap;
 import java.util.List;
@@ -12,6 +11,7 @@ import java.util.StringJoiner;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
+import tools.jackson.core.JacksonException;
 import tools.jackson.core.JsonParser;
 import tools.jackson.core.ObjectReadContext;
 import tools.jackson.core.json.JsonFactory;
@@ -81,7 +81,7 @@ class StoredAsTest {
     try (JsonParser parser = PARSERS.createParser(ObjectReadContext.empty(), stored)) {
       parser.nextToken();
       parser.skipChildren();
-    } catch (IOException e) {
+    } catch (JacksonException e) {
       expected = StoredAs.TEXT;
     }
     assertThat(StoredAs.of(stored)).as(text).isEqualTo(expected);
