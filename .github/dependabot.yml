@@ -7,16 +7,13 @@ updates:
     groups:
       patches:
         update-types: [patch]
-    # SECURITY.md explains why Ottla stays on Spring Boot 3.5, whose libraries must keep their minor versions.
-    ignore:
-      - dependency-name: "org.springframework*"
-        update-types: ["version-update:semver-major", "version-update:semver-minor"]
-      - dependency-name: "org.springdoc:*"
-        update-types: ["version-update:semver-major"]
   - package-ecosystem: npm
     directories: [/cluster-tests/console, /distribution/site]
     schedule:
       interval: monthly
+    # uPlot's types must match the WebJar that brokers serve, and the WebJar is older than the npm package.
+    ignore:
+      - dependency-name: uplot
   - package-ecosystem: docker
     directory: /
     schedule:

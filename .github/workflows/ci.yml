@@ -21,12 +21,12 @@ concurrency:
 jobs:
   # With `all`, each stage and suite is a job of its own. Otherwise, one job runs `.ci/run` without arguments.
   plan:
-    runs-on: ubuntu-24.04
+    runs-on: ubuntu-26.04
     timeout-minutes: 5
     outputs:
       stages: ${{ inputs.all && steps.list.outputs.stages || '[""]' }}
     steps:
-      - uses: actions/checkout@v5
+      - uses: actions/checkout@v7
         with:
           persist-credentials: false
       - id: list
@@ -39,10 +39,10 @@ jobs:
       fail-fast: false
       matrix:
         stage: ${{ fromJSON(needs.plan.outputs.stages) }}
-    runs-on: ubuntu-24.04
+    runs-on: ubuntu-26.04
     timeout-minutes: ${{ matrix.stage == 'soak' && 100 || 75 }}
     steps:
-      - uses: actions/checkout@v5
+      - uses: actions/checkout@v7
         with:
           persist-credentials: false
           # The seeds derive from the history, and the rolling upgrade builds an earlier commit.
@@ -50,18 +50,18 @@ jobs:
       - uses: ./.github/actions/toolchain
         with:
           cache: maven
-      - uses: mamba-org/setup-micromamba@v2
+      - uses: mamba-org/setup-micromamba@v3
       - run: .ci/run ${{ inputs.all && '--all' || '' }} ${{ matrix.stage }}
       - name: Keep the report of the soak run
         if: always() && matrix.stage == 'soak'
-        uses: actions/upload-artifact@v4
+        uses: actions/upload-artifact@v7
         with:
           name: soak-report
           include-hidden-files: true
           path: .ottla/faults-*/report
       - name: Keep the reports and node logs of a failed run
         if: failure()
-        uses: actions/upload-artifact@v4
+        uses: actions/upload-artifact@v7
         with:
           name: reports-${{ matrix.stage || 'test' }}
           retention-days: 7

@@ -18,10 +18,10 @@ jobs:
 
   # This job fails for each advisory that SECURITY.md has not assessed. It does not block a release.
   vulnerabilities:
-    runs-on: ubuntu-24.04
+    runs-on: ubuntu-26.04
     timeout-minutes: 30
     steps:
-      - uses: actions/checkout@v5
+      - uses: actions/checkout@v7
         with:
           persist-credentials: false
       - uses: ./.github/actions/toolchain

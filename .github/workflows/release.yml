@@ -26,7 +26,7 @@ jobs:
 
   archive:
     needs: test
-    runs-on: ubuntu-24.04
+    runs-on: ubuntu-26.04
     timeout-minutes: 45
     permissions:
       contents: read
@@ -34,7 +34,7 @@ jobs:
       version: ${{ steps.names.outputs.version }}
       image: ${{ steps.names.outputs.image }}
     steps:
-      - uses: actions/checkout@v5
+      - uses: actions/checkout@v7
         with:
           persist-credentials: false
       # A release uses no dependency cache, because other workflow runs can write to it.
@@ -60,7 +60,7 @@ jobs:
           tar --create --gzip --file "ottla-$VERSION-maven.tar.gz" --directory ~/.m2/repository \
             --exclude _remote.repositories io/ottla/{ottla,ottla-server,ottla-test}/"$VERSION"
           sha256sum ottla-* > SHA256SUMS
-      - uses: actions/upload-artifact@v4
+      - uses: actions/upload-artifact@v7
         with:
           name: archive
           if-no-files-found: error
@@ -72,8 +72,8 @@ jobs:
     strategy:
       matrix:
         include:
-          - {architecture: amd64, runner: ubuntu-24.04}
-          - {architecture: arm64, runner: ubuntu-24.04-arm}
+          - {architecture: amd64, runner: ubuntu-26.04}
+          - {architecture: arm64, runner: ubuntu-26.04-arm}
     runs-on: ${{ matrix.runner }}
     timeout-minutes: 30
     permissions:
@@ -83,7 +83,7 @@ jobs:
       VERSION: ${{ needs.archive.outputs.version }}
       IMAGE: ${{ needs.archive.outputs.image }}:${{ needs.archive.outputs.version }}-${{ matrix.architecture }}
     steps:
-      - uses: actions/checkout@v5
+      - uses: actions/checkout@v7
         with:
           persist-credentials: false
       - name: Build the image
@@ -102,7 +102,7 @@ jobs:
 
   publish:
     needs: [archive, image]
-    runs-on: ubuntu-24.04
+    runs-on: ubuntu-26.04
     timeout-minutes: 10
     permissions:
       contents: write
@@ -111,7 +111,7 @@ jobs:
       VERSION: ${{ needs.archive.outputs.version }}
       IMAGE: ${{ needs.archive.outputs.image }}:${{ needs.archive.outputs.version }}
     steps:
-      - uses: actions/download-artifact@v4
+      - uses: actions/download-artifact@v8
         with:
           name: archive
       - name: Combine the images under one tag

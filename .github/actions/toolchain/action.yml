@@ -9,12 +9,12 @@ inputs:
 runs:
   using: composite
   steps:
-    - uses: actions/setup-java@v5
+    - uses: actions/setup-java@v6
       with:
         distribution: temurin
         java-version: "25"
         cache: ${{ inputs.cache }}
-    - uses: actions/setup-node@v5
+    - uses: actions/setup-node@v7
       with:
         node-version: "26"
     # The runner's own Maven is too old for the project, so it only downloads the required version.
