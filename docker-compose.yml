@@ -152,7 +152,7 @@ services:
 
   # To start Prometheus and Grafana, run `docker compose --profile monitoring up`. See docs/guides/monitoring.md.
   prometheus:
-    image: ${OTTLA_PROMETHEUS:-prom/prometheus:v3.5.0}
+    image: ${OTTLA_PROMETHEUS:-prom/prometheus:v3.17.0}
     profiles: [monitoring]
     restart: unless-stopped
     command: ["--config.file=/etc/prometheus/prometheus.yml", "--storage.tsdb.path=/prometheus"]
@@ -160,7 +160,7 @@ services:
     ports: ["127.0.0.1:${OTTLA_PROMETHEUS_PORT:-9090}:9090"]
     volumes: ["./monitoring:/etc/prometheus:ro", "prometheus:/prometheus"]
   grafana:
-    image: ${OTTLA_GRAFANA:-grafana/grafana:12.1.0}
+    image: ${OTTLA_GRAFANA:-grafana/grafana:13.4.1}
     profiles: [monitoring]
     restart: unless-stopped
     # Anonymous users can view dashboards. Changes require the password.
