@@ -9,16 +9,18 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.extension.RegisterExtension;
 import org.springframework.beans.factory.annotation.Autowired;
+import org.springframework.boot.resttestclient.autoconfigure.AutoConfigureRestTestClient;
 import org.springframework.boot.test.context.SpringBootTest;
 import org.springframework.boot.test.system.CapturedOutput;
 import org.springframework.boot.test.system.OutputCaptureExtension;
-import org.springframework.boot.test.web.client.TestRestTemplate;
 import org.springframework.http.HttpStatus;
 import org.springframework.http.HttpStatusCode;
 import org.springframework.test.context.DynamicPropertyRegistry;
 import org.springframework.test.context.DynamicPropertySource;
+import org.springframework.test.web.servlet.client.RestTestClient;
 
 @SpringBootTest(webEnvironment = SpringBootTest.WebEnvironment.RANDOM_PORT)
+@AutoConfigureRestTestClient
 @ExtendWith(OutputCaptureExtension.class)
 class SignupTest {
   @RegisterExtension
@@ -27,7 +29,7 @@ class SignupTest {
   private static final Duration TIMEOUT = Duration.ofMinutes(2);
 
   @Autowired
-  private TestRestTemplate http;
+  private RestTestClient http;
 
   @DynamicPropertySource
   static void ottlaProperties(DynamicPropertyRegistry registry) {
@@ -52,6 +54,6 @@ class SignupTest {
   }
 
   private HttpStatusCode post(String url, Object body) {
-    return http.postForEntity(url, body, Void.class).getStatusCode();
+    return http.post().uri(url).body(body).exchange().returnResult().getStatus();
   }
 }
