@@ -34,7 +34,7 @@ install_package() {
     kafka | kafka-2.1 | java-2.1 | java-2.8 | mirror-maker | spring)
       need mvn
       MAVEN_OPTS="-XX:TieredStopAtLevel=1 -XX:+UseSerialGC ${MAVEN_OPTS:-}" mvn -q -B -f "$sources/pom.xml" -P "$1" \
-        org.apache.maven.plugins:maven-dependency-plugin:3.8.1:copy-dependencies -DoutputDirectory="$2"
+        org.apache.maven.plugins:maven-dependency-plugin:3.11.0:copy-dependencies -DoutputDirectory="$2"
       ;;
     kafkajs)
       need npm
