@@ -10,12 +10,14 @@
 set -euo pipefail
 . "$(dirname "${BASH_SOURCE[0]}")/common.sh"
 
+# Maven cannot resolve the parent POM of version 7.29.0.
 version=${GENERATOR_VERSION:-7.27.0}
 generator=$root/.ottla/openapi-generator-$version.jar
 programs=$root/cluster-tests/clients
 work=$root/.ottla/clients
 python=$root/.ottla/openapi-python
-python_packages=(python=3.13 pydantic=2.13 python-dateutil urllib3 mypy=1.20 ruff=0.16)
+# Newer releases of Python, pydantic and mypy cannot yet be installed together.
+python_packages=(python=3.14 pydantic=2.13 python-dateutil urllib3 mypy=1.20 ruff=0.16)
 passed=() skipped=()
 
 generate() { # LANGUAGE FOLDER [OPTION...]
@@ -52,8 +54,8 @@ check_typescript() {
   command -v npm >/dev/null || return 10
   generate typescript-fetch typescript/client &&
     cp "$programs/round-trip.ts" "$work/typescript/" &&
-    (cd "$work/typescript" && npm install --silent --no-save typescript@5 @types/node@20 >&2 &&
-      npx tsc --strict --target es2022 --module commonjs --outDir built round-trip.ts && node built/round-trip.js "$url")
+    (cd "$work/typescript" && npm install --silent --no-save typescript@7 @types/node@26 >&2 &&
+      npx tsc --strict --types node --module commonjs --outDir built round-trip.ts && node built/round-trip.js "$url")
 }
 
 if [ ! -f "$generator" ]; then
