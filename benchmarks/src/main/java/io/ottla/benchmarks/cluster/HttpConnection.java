@@ -4,16 +4,19 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.ottla.cli.bench.Connection;
 import io.ottla.formats.json.JsonDefaults;
+import io.ottla.formats.json.JsonFailure;
 import java.io.Closeable;
 import java.io.IOException;
 import java.net.URI;
 import java.time.Duration;
 import java.util.Map;
 import org.apache.hc.core5.http.ClassicHttpResponse;
+import org.apache.hc.core5.http.HttpEntity;
 import org.apache.hc.core5.http.HttpException;
 import org.apache.hc.core5.http.MessageHeaders;
 import org.apache.hc.core5.http.io.entity.EntityUtils;
 import org.apache.hc.core5.http.io.support.ClassicRequestBuilder;
+import tools.jackson.core.JacksonException;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.ObjectMapper;
 
@@ -32,7 +35,11 @@ public final class HttpConnection implements Closeable {
     }
 
     public JsonNode json() throws IOException {
-      return MAPPER.readTree(body);
+      try {
+        return MAPPER.readTree(body);
+      } catch (JacksonException e) {
+        throw JsonFailure.checked(e);
+      }
     }
 
     /** Fails unless the status is 2xx. */
@@ -74,8 +81,9 @@ public final class HttpConnection implements Closeable {
     headers.forEach(request::addHeader);
     try {
       ClassicHttpResponse response = connection.exchange(request.build());
+      HttpEntity entity = response.getEntity();
       return new Response(response.getCode(), response,
-          response.getEntity() == null ? new byte[0] : EntityUtils.toByteArray(response.getEntity()));
+          entity == null ? new byte[0] : EntityUtils.toByteArray(entity, Integer.MAX_VALUE));
     } catch (HttpException e) {
       throw new IOException(host + " sent an invalid response", e);
     }

@@ -10,7 +10,7 @@ import java.util.stream.Stream;
 public final class MirrorMakerProcess implements AutoCloseable {
   /** The alias of the destination cluster in the settings. */
   public static final String DESTINATION = "destination";
-  private static final String VERSION = "4.3.2";
+  private static final String VERSION = "4.4.0";
   /** MirrorMaker ignores a client setting with the wrong prefix, so its log lists the effective settings. */
   private static final String LOG_SETTINGS =
       "-Dorg.slf4j.simpleLogger.log.org.apache.kafka.common.config.AbstractConfig=info";

@@ -3,6 +3,7 @@ package io.ottla.cli.backup;
 import io.ottla.cli.terminal.CommandFailure;
 import io.ottla.cli.terminal.ExitCode;
 import io.ottla.cli.terminal.Json;
+import io.ottla.formats.json.JsonFailure;
 import java.io.BufferedOutputStream;
 import java.io.IOException;
 import java.io.InputStream;
@@ -20,7 +21,8 @@ import java.util.Set;
 import java.util.stream.Stream;
 import java.util.zip.GZIPInputStream;
 import java.util.zip.GZIPOutputStream;
-import tools.jackson.core.JsonGenerator;
+import tools.jackson.core.JacksonException;
+import tools.jackson.core.StreamWriteFeature;
 import tools.jackson.databind.JsonNode;
 
 /**
@@ -81,9 +83,11 @@ record BackupDirectory(Path path) {
     }
     Path draft = Files.createFile(path.resolve("cluster.json.tmp"), FOR_OWNER_ONLY);
     try (Writer out = Files.newBufferedWriter(draft)) {
-      Json.mapper().writerWithDefaultPrettyPrinter().without(JsonGenerator.Feature.AUTO_CLOSE_TARGET)
+      Json.mapper().writerWithDefaultPrettyPrinter().without(StreamWriteFeature.AUTO_CLOSE_TARGET)
           .writeValue(out, cluster);
       out.write('\n');
+    } catch (JacksonException e) {
+      throw JsonFailure.checked(e);
     }
     flush(draft);
     flush(path.resolve("topics"));
@@ -103,7 +107,12 @@ record BackupDirectory(Path path) {
       throw new CommandFailure(ExitCode.NOT_FOUND, path + " does not contain a complete backup",
           "create a backup with `ottla backup`");
     }
-    JsonNode cluster = Json.mapper().readTree(clusterFile().toFile());
+    JsonNode cluster;
+    try {
+      cluster = Json.mapper().readTree(clusterFile().toFile());
+    } catch (JacksonException e) {
+      throw JsonFailure.checked(e);
+    }
     int format = StoredFormat.number(cluster, clusterFile().toString());
     if (format < OLDEST_FORMAT || format > FORMAT) {
       throw new CommandFailure(ExitCode.FAILED, clusterFile() + " has format " + format + ", but this version "

@@ -78,7 +78,7 @@ final class BucketTopics {
     for (int partition = 0; partition < topic.partitionCount(); partition++) {
       long end = downloads.isStalled(topic.name(), partition) ? topic.end(partition)
           : Math.min(topic.end(partition), new Topics(client).offsets(topic.name(), partition).highWatermark());
-      partitions.add(topic.partitions().get(partition).<ObjectNode>deepCopy().put("end_offset", end));
+      partitions.add(topic.partitions().get(partition).asObject().deepCopy().put("end_offset", end));
     }
     return new BucketTopic(topic.entry(), partitions);
   }

@@ -76,7 +76,7 @@ final class CheckpointRestore {
         ObjectNode copy = record.has(COPY) ? translate(record.path(COPY), letters) : null;
         unsettled.add(copy == null ? original.without(COPY) : original.set(COPY, copy));
       } else if (record.path(COPY) instanceof ObjectNode position) {
-        listedCopies.add(record.<ObjectNode>deepCopy().<ObjectNode>without(COPY).setAll(position));
+        listedCopies.add(record.asObject().deepCopy().without(COPY).setAll(position));
       } else {
         absent++;
       }
@@ -111,7 +111,7 @@ final class CheckpointRestore {
     long offset = record.path("offset").asLong();
     return contents != null && partition < contents.partitionCount()
         && contents.translate(partition, offset + 1) > contents.translate(partition, offset)
-            ? record.<ObjectNode>deepCopy().put("offset", contents.translate(partition, offset))
+            ? record.asObject().deepCopy().put("offset", contents.translate(partition, offset))
             : null;
   }
 
@@ -157,7 +157,7 @@ final class CheckpointRestore {
     source.path("late").forEach(letter -> result.withArrayProperty("late").add(letter));
     int surplus = Math.max(0, source.path(SIGNERS).size() - MAX_SIGNERS);
     source.path(SIGNERS).valueStream().skip(surplus).forEach(signer -> {
-      ObjectNode restored = signer.deepCopy();
+      ObjectNode restored = signer.asObject().deepCopy();
       restored.set(END_OFFSETS, signer.path(END_OFFSETS).isEmpty() ? array(partitions, contents::end)
           : translateAll(signer.path(END_OFFSETS), contents));
       restored.set("shifts", array(topic.partitionCount(),

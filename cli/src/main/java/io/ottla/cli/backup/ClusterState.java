@@ -142,7 +142,7 @@ final class ClusterState {
     String limit = defaults.get(REGISTRY_LIMIT);
     return limit != null && maintenance.brokerConfigs(Optional.empty()).valueStream()
         .anyMatch(current -> Restore.name(current).equals(REGISTRY_LIMIT)
-            && new StringNode(limit).asLong(Long.MAX_VALUE) < current.path("value").asLong());
+            && new StringNode(limit).asLong(Long.MAX_VALUE) < current.path("value").asLong(0));
   }
 
   /**

@@ -204,7 +204,7 @@ public final class Restore {
 
   static Map<String, String> configs(JsonNode stored) {
     Map<String, String> configs = new LinkedHashMap<>();
-    stored.properties().forEach(one -> configs.put(one.getKey(), one.getValue().asString()));
+    stored.properties().forEach(one -> configs.put(one.getKey(), one.getValue().asString("")));
     return configs;
   }
 

@@ -43,7 +43,7 @@ record StoredCheckpoint(JsonNode json) {
       }
       JsonNode body = ClusterClient.checked(reply).json();
       if (page.isEmpty()) {
-        all = body.deepCopy();
+        all = body.asObject().deepCopy();
       } else {
         for (String field : List.of(UNSETTLED, COPIES)) {
           body.path(field).forEach(all.withArrayProperty(field)::add);

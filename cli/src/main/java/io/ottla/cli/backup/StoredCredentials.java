@@ -117,7 +117,7 @@ final class StoredCredentials {
         if (conflicts && kind != Kind.ACL) {
           continue;
         }
-        JsonNode wanted = conflicts ? ((ObjectNode) one.deepCopy()).put("host", NO_HOST) : one;
+        JsonNode wanted = conflicts ? one.asObject().deepCopy().put("host", NO_HOST) : one;
         if (known.putIfAbsent(kind.identity(wanted), wanted.toString()) == null) {
           missing.withArrayProperty(kind.field).add(wanted);
         } else if (!conflicts) {

@@ -90,7 +90,7 @@ final class StoredGroupConfigs {
   /** Throws if a group's settings would change one of its existing queues, or would unblock it with a new owner. */
   private static void requireUnchanged(JsonNode queue, JsonNode configs) {
     boolean differs = QUEUE_FIELDS.entrySet().stream().anyMatch(field -> configs.has(field.getKey())
-        && !configs.path(field.getKey()).asString().equals(queue.path(field.getValue()).asString("")));
+        && !configs.path(field.getKey()).asString("").equals(queue.path(field.getValue()).asString("")));
     if (differs || (configs.has(DEAD_LETTER_TOPIC) && queue.hasNonNull("blocked_reason"))) {
       throw new CommandFailure(ExitCode.CONFLICT,
           "they would change its existing queue of topic " + queue.path("topic").asString());

@@ -77,7 +77,7 @@ public record BenchReport(String subject, Map<String, String> setting, Sequenced
     lines.add(
         "| work | at once | records/s | min | max | requests/s | p50 ms | p99 ms |"
             + (hasRejections ? " refused/s |" : "")
-            + (other == null ? "" : " " + other.path("subject").asString() + ", records/s | times as fast |"));
+            + (other == null ? "" : " " + other.path("subject").asString("") + ", records/s | times as fast |"));
     lines.add("|---|---|---|---|---|---|---|---|" + (hasRejections ? "---|" : "") + (other == null ? "" : "---|---|"));
     rows.forEach((work, repetitions) -> {
       Spread records = Spread.of(repetitions, Measured::recordsPerSecond);
@@ -99,8 +99,8 @@ public record BenchReport(String subject, Map<String, String> setting, Sequenced
 
   private static double median(JsonNode report, Work work) {
     for (JsonNode row : report.path("rows")) {
-      if (row.path("work").asString().equals(work.name()) && row.path("connections").asInt() == work.clients())
-        return row.path("records_per_s").path("median").asDouble();
+      if (row.path("work").asString("").equals(work.name()) && row.path("connections").asInt(0) == work.clients())
+        return row.path("records_per_s").path("median").asDouble(0);
     }
     return 0;
   }

@@ -15,6 +15,7 @@ import org.apache.hc.core5.http.Header;
 import org.apache.hc.core5.http.HttpException;
 import org.apache.hc.core5.http.config.Http1Config;
 import org.apache.hc.core5.http.impl.io.DefaultBHttpClientConnection;
+import org.apache.hc.core5.io.CloseMode;
 
 /**
  * A blocking keep-alive connection. It uses HttpCore without a pool or interceptors, because the load generator often
@@ -37,7 +38,12 @@ public final class Connection implements AutoCloseable {
   Connection(Endpoint server, int bufferBytes) throws IOException {
     // With this chunk size, a request that fits into the buffer is sent in one write.
     http = new DefaultBHttpClientConnection(
-        Http1Config.custom().setBufferSize(bufferBytes).setChunkSizeHint(bufferBytes).build());
+        Http1Config.custom().setBufferSize(bufferBytes).setChunkSizeHint(bufferBytes).build()) {
+      @Override
+      public void close(CloseMode mode) {
+        // HttpCore calls this after a failed write, but the socket must stay open for a response that has arrived.
+      }
+    };
     try {
       socket.setTcpNoDelay(true);
       socket.connect(server.address(), CONNECT_TIMEOUT_MS);

@@ -76,16 +76,16 @@ public final class ActiveController {
    * names, so that a code cannot be mistaken for an HTTP status.
    */
   private static boolean isNotActive(Reply reply) {
-    return !reply.ok() && reply.json().path("code").asString().matches("NOT_CONTROLLER|CONTROLLER_NOT_AVAILABLE");
+    return !reply.ok() && reply.json().path("code").asString("").matches("NOT_CONTROLLER|CONTROLLER_NOT_AVAILABLE");
   }
 
   /** Returns whether the controller responded that it is busy, in which case a retry may succeed. */
   public static boolean isBusy(Reply reply) {
-    return !reply.ok() && reply.json().path("code").asString().equals("BUSY");
+    return !reply.ok() && reply.json().path("code").asString("").equals("BUSY");
   }
 
   public static CommandFailure failure(Reply reply) {
-    boolean unknown = reply.json().path("code").asString().equals("INDETERMINATE");
+    boolean unknown = reply.json().path("code").asString("").equals("INDETERMINATE");
     int exit = unknown ? ExitCode.UNKNOWN_OUTCOME : ExitCode.FAILED;
     return new CommandFailure(exit, reply.json().path("message").asString("HTTP status " + reply.status()));
   }

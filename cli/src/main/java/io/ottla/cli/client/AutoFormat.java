@@ -3,6 +3,7 @@ package io.ottla.cli.client;
 import io.ottla.cli.terminal.CommandFailure;
 import io.ottla.cli.terminal.ExitCode;
 import io.ottla.cli.terminal.Json;
+import io.ottla.formats.json.JsonFailure;
 import io.ottla.formats.json.JsonKey;
 import io.ottla.formats.json.JsonLimits;
 import java.io.IOException;
@@ -12,6 +13,7 @@ import java.util.Base64;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.regex.Pattern;
+import tools.jackson.core.JacksonException;
 import tools.jackson.core.JsonParser;
 import tools.jackson.core.JsonToken;
 import tools.jackson.core.ObjectReadContext;
@@ -50,7 +52,7 @@ public final class AutoFormat {
         records.add(record(json, page.body()));
       }
       return records;
-    } catch (IOException e) {
+    } catch (IOException | JacksonException e) {
       throw new CommandFailure(ExitCode.FAILED, page.server() + " returned a body that is not an array of records",
           "check that the URL is the client port of an Ottla broker");
     }
@@ -61,6 +63,8 @@ public final class AutoFormat {
     try (JsonParser json = PARSERS.createParser(ObjectReadContext.empty(), line)) {
       json.nextToken();
       return withUnescapedKey(record(json, line));
+    } catch (JacksonException e) {
+      throw JsonFailure.checked(e);
     }
   }
 
@@ -125,7 +129,7 @@ public final class AutoFormat {
     });
   }
 
-  private static void expect(JsonParser json, JsonToken found, JsonToken expected) throws IOException {
+  private static void expect(JsonParser json, JsonToken found, JsonToken expected) {
     if (found != expected) {
       throw new StreamReadException(json, "expected " + expected + ", but found " + found);
     }

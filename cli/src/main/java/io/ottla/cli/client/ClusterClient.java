@@ -84,9 +84,9 @@ public final class ClusterClient {
   /** Discovers the cluster's other brokers and adds those that are currently reachable as fallback servers. */
   public void discoverBrokers() throws InterruptedException {
     for (JsonNode broker : get(cluster() + "/brokers").path("data")) {
-      String host = broker.path("host").asString();
+      String host = broker.path("host").asString("");
       URI url = URI.create(servers.getFirst().getScheme() + "://" + (host.contains(":") ? "[" + host + "]" : host) + ":"
-          + broker.path("port").asInt());
+          + broker.path("port").asInt(0));
       if (url.getHost() != null && !servers.contains(url) && isInCluster(url)) {
         servers.add(url);
       }

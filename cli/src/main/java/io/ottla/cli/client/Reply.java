@@ -53,7 +53,7 @@ public record Reply(URI server, int status, HttpHeaders headers, byte[] body) {
    * {@code refused}, {@code unknown}, or an empty string if the server does not report it.
    */
   public String outcome() {
-    return errorBody().path("outcome").asString();
+    return errorBody().path("outcome").asString("");
   }
 
   /**

@@ -21,7 +21,7 @@ final class EventLines {
   static JsonNode parse(LineStream stream, byte[] line, ReadFormat format) throws IOException {
     JsonNode event = json(stream, line, format);
     if (event.has("error_code")) {
-      int code = event.path("error_code").asInt();
+      int code = event.path("error_code").asInt(0);
       throw retriable(new Reply(stream.server(), code > 999 ? code / 100 : code, stream.headers(), line));
     }
     return event;

@@ -4,13 +4,14 @@ import io.ottla.cli.client.Reply;
 import io.ottla.cli.terminal.CommandFailure;
 import io.ottla.cli.terminal.Json;
 import io.ottla.formats.text.Utf8;
-import java.io.IOException;
 import java.util.ArrayList;
 import java.util.Base64;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
+import tools.jackson.core.JacksonException;
 import tools.jackson.core.JsonParser;
 import tools.jackson.core.JsonToken;
+import tools.jackson.core.StreamReadFeature;
 import tools.jackson.databind.DeserializationFeature;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.ObjectReader;
@@ -27,8 +28,8 @@ import tools.jackson.databind.node.ObjectNode;
 record FetchedRecord(String topic, int partition, long offset, @Nullable Long timestamp, byte @Nullable [] key,
     byte @Nullable [] value, @Nullable String headers, @Nullable Decoding keyDecoding,
     @Nullable Decoding valueDecoding) {
-  private static final ObjectReader MEMBERS =
-      Json.mapper().reader().without(DeserializationFeature.FAIL_ON_TRAILING_TOKENS);
+  private static final ObjectReader MEMBERS = Json.mapper().reader()
+      .without(DeserializationFeature.FAIL_ON_TRAILING_TOKENS).without(StreamReadFeature.STRICT_DUPLICATE_DETECTION);
 
   /** Converts an element of a page, or a record event of a live tail. */
   static FetchedRecord of(JsonNode json) {
@@ -39,7 +40,7 @@ record FetchedRecord(String topic, int partition, long offset, @Nullable Long ti
   }
 
   private static byte @Nullable [] decode(JsonNode base64) {
-    return base64.isString() ? Base64.getDecoder().decode(base64.asString()) : null;
+    return base64.isString() ? Base64.getDecoder().decode(base64.stringValue()) : null;
   }
 
   /**
@@ -48,8 +49,7 @@ record FetchedRecord(String topic, int partition, long offset, @Nullable Long ti
    * @throws CommandFailure if the body is not a JSON array of objects
    */
   static List<FetchedRecord> listOf(Reply page) {
-    try (JsonParser json = Json.mapper().createParser(page.body())) {
-      json.disable(JsonParser.Feature.STRICT_DUPLICATE_DETECTION);
+    try (JsonParser json = MEMBERS.createParser(page.body())) {
       List<FetchedRecord> records = new ArrayList<>();
       boolean isArray = json.nextToken() == JsonToken.START_ARRAY;
       while (json.nextToken() == JsonToken.START_OBJECT) {
@@ -58,12 +58,12 @@ record FetchedRecord(String topic, int partition, long offset, @Nullable Long ti
       if (!isArray || !json.hasToken(JsonToken.END_ARRAY) || json.nextToken() != null)
         throw page.unexpectedBody("an array of records");
       return records;
-    } catch (IOException e) {
+    } catch (JacksonException e) {
       throw page.unexpectedBody("JSON");
     }
   }
 
-  private static FetchedRecord read(JsonParser json) throws IOException {
+  private static FetchedRecord read(JsonParser json) {
     String topic = "";
     int partition = 0;
     long offset = 0;

@@ -4,6 +4,7 @@ import io.ottla.cli.security.SecretFile;
 import io.ottla.cli.terminal.CommandFailure;
 import io.ottla.cli.terminal.ExitCode;
 import io.ottla.cli.terminal.Json;
+import io.ottla.formats.json.JsonFailure;
 import io.ottla.formats.security.NodeSecrets;
 import io.ottla.formats.security.PrivateDirectory;
 import java.io.IOException;
@@ -26,6 +27,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
+import tools.jackson.core.JacksonException;
 
 /**
  * The directory of one local cluster. It contains {@code cluster.json}, a {@code node-ID/} directory with each node's
@@ -115,8 +117,8 @@ public record DataDirectory(Path root) {
       }
       // Only an earlier release stores authentication without an authorizer, and its nodes enforced no ACLs.
       return Optional.of(lacksAuthorizer(spec) ? spec.withSettings(Map.of(AUTHORIZER, "none")) : spec);
-    } catch (IOException e) {
-      throw new CommandFailure(ExitCode.FAILED, "cannot read " + file + ": " + e.getMessage());
+    } catch (JacksonException e) {
+      throw new CommandFailure(ExitCode.FAILED, "cannot read " + file + ": " + JsonFailure.checked(e).getMessage());
     }
   }
 

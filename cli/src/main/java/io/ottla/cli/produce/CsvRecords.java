@@ -159,7 +159,7 @@ final class CsvRecords implements RecordSource {
     }
   }
 
-  private InputRecord toRecord(Row names, Row row) throws IOException, BadLine {
+  private InputRecord toRecord(Row names, Row row) throws BadLine {
     int columns = names.cells().size();
     if (row.cells().size() < columns
         && !names.cells().subList(row.cells().size(), columns).stream().allMatch(String::isEmpty))

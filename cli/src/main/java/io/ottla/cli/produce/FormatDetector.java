@@ -1,9 +1,9 @@
 package io.ottla.cli.produce;
 
 import io.ottla.formats.json.JsonLimits;
-import java.io.IOException;
 import java.util.HashSet;
 import java.util.Set;
+import tools.jackson.core.JacksonException;
 import tools.jackson.core.JsonParser;
 import tools.jackson.core.JsonToken;
 import tools.jackson.core.ObjectReadContext;
@@ -35,7 +35,7 @@ final class FormatDetector {
     this.lineEnd = lineEnd(start);
   }
 
-  InputFormat format() throws IOException, BadLine {
+  InputFormat format() throws BadLine {
     if (start == head.length)
       return InputFormat.TEXT;
     if (!beginsJson(start)) {
@@ -55,7 +55,7 @@ final class FormatDetector {
   }
 
   /** Returns whether the input is one line with an array of objects, which the user may have meant as many records. */
-  boolean isOnlyAnArrayOfObjects() throws IOException {
+  boolean isOnlyAnArrayOfObjects() {
     if (!whole || start == head.length || head[start] != '[' || skipWhitespace(lineEnd) < head.length)
       return false;
     try (JsonParser parser = PARSERS.createParser(ObjectReadContext.empty(), head, start, lineEnd - start)) {
@@ -64,7 +64,7 @@ final class FormatDetector {
     }
   }
 
-  private InputFormat overSeveralLines() throws IOException, BadLine {
+  private InputFormat overSeveralLines() throws BadLine {
     if (lineEnd == head.length)
       return whole ? InputFormat.TEXT : InputFormat.JSON;
     if (value(start, head.length) == Found.NONE)
@@ -83,7 +83,7 @@ final class FormatDetector {
     NONE
   }
 
-  private Found value(int from, int to) throws IOException {
+  private Found value(int from, int to) {
     try (JsonParser parser = PARSERS.createParser(ObjectReadContext.empty(), head, from, to - from)) {
       parser.nextToken();
       parser.skipChildren();
@@ -91,12 +91,12 @@ final class FormatDetector {
       return to == head.length && to != lineEnd ? Found.STARTED : parser.nextToken() == null ? Found.WHOLE : Found.NONE;
     } catch (UnexpectedEndOfInputException e) {
       return Found.STARTED;
-    } catch (tools.jackson.core.JsonProcessingException e) {
+    } catch (JacksonException e) {
       return Found.NONE;
     }
   }
 
-  private boolean isRecord() throws IOException {
+  private boolean isRecord() {
     Set<String> names = new HashSet<>();
     try (JsonParser parser = PARSERS.createParser(ObjectReadContext.empty(), head, start, lineEnd - start)) {
       if (parser.nextToken() != JsonToken.START_OBJECT)
@@ -117,7 +117,7 @@ final class FormatDetector {
    * Rejects JSON input that starts with a comment or a Markdown code fence. Such input would otherwise be treated as
    * text, and the following lines would get no JSON validation and no key.
    */
-  private void rejectCommentBeforeJson() throws IOException, BadLine {
+  private void rejectCommentBeforeJson() throws BadLine {
     int next = skipWhitespace(lineEnd);
     boolean foreign = begins("//") || begins("#") || begins("```");
     if (foreign && next < head.length && beginsJson(next) && value(next, lineEnd(next)) == Found.WHOLE)

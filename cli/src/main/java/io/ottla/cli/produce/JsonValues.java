@@ -56,7 +56,7 @@ final class JsonValues implements RecordSource {
     }
   }
 
-  private InputRecord value(long line, byte[] text) throws IOException, BadLine {
+  private InputRecord value(long line, byte[] text) throws BadLine {
     try {
       return value(line, text, keyPath, keys);
     } catch (JacksonException e) {
@@ -65,7 +65,7 @@ final class JsonValues implements RecordSource {
   }
 
   /** Validates one JSON value, extracts its key, and returns a record with the unchanged text as its value. */
-  static InputRecord value(long line, byte[] text, List<String> keyPath, KeyBytes keys) throws IOException, BadLine {
+  static InputRecord value(long line, byte[] text, List<String> keyPath, KeyBytes keys) throws BadLine {
     try (JsonParser parser = PARSERS.createParser(ObjectReadContext.empty(), text)) {
       parser.nextToken();
       byte[] key = keyPath.isEmpty() ? null : key(line, parser, new FieldPath(String.join(".", keyPath)), keys);
@@ -89,14 +89,16 @@ final class JsonValues implements RecordSource {
     if (reason.contains("comment")) {
       return new BadLine(line, "it is not JSON: JSON has no comments", "remove the comment");
     }
+    if (reason.contains("hexadecimal number")) {
+      return new BadLine(line, "it is not JSON: JSON has no hexadecimal numbers", "write the number in decimal");
+    }
     // Drop the rest of Jackson's message, which refers to parser settings that the user cannot change.
     return new BadLine(line,
         "it is not JSON: " + reason.replaceFirst("(:| \\(|, from) ?(enable |consider enabling )?`.*", ""));
   }
 
   /** Extracts the key from the JSON value at the parser's current token, and advances to that value's last token. */
-  private static byte @Nullable [] key(long line, JsonParser parser, FieldPath path, KeyBytes keys)
-      throws IOException, BadLine {
+  private static byte @Nullable [] key(long line, JsonParser parser, FieldPath path, KeyBytes keys) throws BadLine {
     if (parser.currentToken() == JsonToken.START_ARRAY)
       throw new BadLine(line, "it is a JSON array, which has no field " + path.dotted(),
           "--input array creates a record from each element");
@@ -134,7 +136,7 @@ final class JsonValues implements RecordSource {
     throw new BadLine(first, "the JSON value that starts in this line is incomplete");
   }
 
-  private static boolean isAccepted(JsonParser parser, ByteArrayFeeder feeder, byte[] text) throws IOException {
+  private static boolean isAccepted(JsonParser parser, ByteArrayFeeder feeder, byte[] text) {
     try {
       feeder.feedInput(text, 0, text.length);
       while (parser.nextToken() != JsonToken.NOT_AVAILABLE) {

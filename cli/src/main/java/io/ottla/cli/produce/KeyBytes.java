@@ -18,7 +18,7 @@ public enum KeyBytes {
   TEXT;
 
   /** Serializes the JSON value at the parser's current token as a key. */
-  byte[] of(JsonParser parser) throws IOException {
+  byte[] of(JsonParser parser) {
     if (this == JSON || parser.currentToken() != JsonToken.VALUE_STRING)
       return JsonKey.read(parser);
     byte[] text = Utf8.encode(parser.getString());

@@ -9,8 +9,6 @@ import io.ottla.cli.produce.Delivery.Fate;
 import io.ottla.cli.terminal.CommandFailure;
 import io.ottla.cli.terminal.Json;
 import java.io.ByteArrayOutputStream;
-import java.io.IOException;
-import java.io.UncheckedIOException;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -191,12 +189,12 @@ final class ProduceClient {
     Map<Integer, String> parts = new HashMap<>();
     for (JsonNode error : reply.json().path("errors")) {
       int index = error.path("record").asInt(-1);
-      String pointer = error.path("path").asString();
-      String text = (pointer.isEmpty() ? "" : pointer + ": ") + error.path("message").asString();
+      String pointer = error.path("path").asString("");
+      String text = (pointer.isEmpty() ? "" : pointer + ": ") + error.path("message").asString("");
       // Both parts can quote the record's value, whose control characters must not reach a terminal.
       if (index >= 0 && index < count) {
         found.merge(index, text.replaceAll("\\p{Cc}", "?"), (first, next) -> first + "; " + next);
-        parts.merge(index, error.path("part").asString().equals("key") ? "key" : "value",
+        parts.merge(index, error.path("part").asString("").equals("key") ? "key" : "value",
             (first, next) -> first.equals(next) ? first : "record");
       }
     }
@@ -223,10 +221,10 @@ final class ProduceClient {
     if (code.isNull() || code.isMissingNode()) {
       return new Entry(Fate.WRITTEN, offset.path("partition").asInt(), offset.path("offset").asLong(), null);
     }
-    String reason = offset.path("error").asString(offset.path("message").asString("refused")) + " (error_code "
-        + code.asInt() + ")";
-    Fate fate = fate(code.asInt(), code.asInt() > 999 ? code.asInt() / 100 : code.asInt(),
-        offset.path("outcome").asString(""));
+    int number = code.asInt(0);
+    String reason =
+        offset.path("error").asString(offset.path("message").asString("refused")) + " (error_code " + number + ")";
+    Fate fate = fate(number, number > 999 ? number / 100 : number, offset.path("outcome").asString(""));
     return new Entry(fate, -1, -1, reason);
   }
 
@@ -251,13 +249,11 @@ final class ProduceClient {
       }
       json.writeEndArray();
       json.writeEndObject();
-    } catch (IOException e) {
-      throw new UncheckedIOException(e);
     }
     return bytes.toByteArray();
   }
 
-  private void write(JsonGenerator json, InputRecord entry) throws IOException {
+  private void write(JsonGenerator json, InputRecord entry) {
     json.writeStartObject();
     if (entry.key() != null)
       writeBytes(json, "key", entry.key());
@@ -283,7 +279,7 @@ final class ProduceClient {
     json.writeEndObject();
   }
 
-  private static void writeBytes(JsonGenerator json, String field, byte @Nullable [] bytes) throws IOException {
+  private static void writeBytes(JsonGenerator json, String field, byte @Nullable [] bytes) {
     json.writeName(field);
     if (bytes == null) {
       json.writeNull();

@@ -37,7 +37,6 @@ public final class RecordLineParser {
   /** The parser factory. Its limits accept at least every key and value that {@code consume} prints as JSON. */
   private static final JsonFactory PARSERS = JsonDefaults.factory()
       .streamReadConstraints(JsonDefaults.readLimits().maxNestingDepth(JsonLimits.MAX_DEPTH + 1)
-          .maxNumberLength(JsonLimits.MAX_NUMBER_LENGTH).maxNameLength(JsonLimits.MAX_NAME_LENGTH)
           .maxStringLength(Integer.MAX_VALUE).build())
       .disable(JsonFactory.Feature.CHARSET_DETECTION).disable(JsonFactory.Feature.FAIL_ON_SYMBOL_HASH_OVERFLOW)
       .disable(JsonFactory.Feature.INTERN_PROPERTY_NAMES).build();
@@ -146,12 +145,12 @@ public final class RecordLineParser {
     }
   }
 
-  private InputRecord parse() throws IOException, BadLine {
+  private InputRecord parse() throws BadLine {
     return parse(KeyBytes.JSON);
   }
 
   /** @param keys how a key is stored that is a string without an encoding */
-  InputRecord parse(KeyBytes keys) throws IOException, BadLine {
+  InputRecord parse(KeyBytes keys) throws BadLine {
     try (JsonParser json = PARSERS.createParser(ObjectReadContext.empty(), text)) {
       if (json.nextToken() != JsonToken.START_OBJECT) {
         throw new BadLine(line, "it is not a JSON object", FIELDS);
@@ -166,7 +165,7 @@ public final class RecordLineParser {
     }
   }
 
-  private InputRecord fields(JsonParser json, KeyBytes keys) throws IOException, BadLine {
+  private InputRecord fields(JsonParser json, KeyBytes keys) throws BadLine {
     Set<String> seen = new HashSet<>();
     Field key = null;
     Field value = null;
@@ -228,7 +227,7 @@ public final class RecordLineParser {
         : headers;
   }
 
-  private static @Nullable Field field(JsonParser json) throws IOException {
+  private static @Nullable Field field(JsonParser json) {
     JsonToken token = json.currentToken();
     if (token == JsonToken.VALUE_NULL) {
       return null;
@@ -276,14 +275,14 @@ public final class RecordLineParser {
     return bytes;
   }
 
-  private @Nullable String scalar(JsonParser json, String name) throws IOException, BadLine {
+  private @Nullable String scalar(JsonParser json, String name) throws BadLine {
     if (!json.currentToken().isScalarValue()) {
       throw new BadLine(line, "its " + name + " must not be an object or an array");
     }
     return json.currentToken() == JsonToken.VALUE_NULL ? null : json.getString();
   }
 
-  private @Nullable Integer partition(JsonParser json) throws IOException, BadLine {
+  private @Nullable Integer partition(JsonParser json) throws BadLine {
     String number = scalar(json, "partition");
     try {
       return number == null ? null : new BigDecimal(number.strip()).intValueExact();
@@ -293,7 +292,7 @@ public final class RecordLineParser {
   }
 
   /** @param wasStored whether a number is milliseconds even if it looks like seconds */
-  private @Nullable Long timestamp(JsonParser json, boolean wasStored) throws IOException, BadLine {
+  private @Nullable Long timestamp(JsonParser json, boolean wasStored) throws BadLine {
     String time = scalar(json, "timestamp");
     if (time == null) {
       return null;
@@ -315,7 +314,7 @@ public final class RecordLineParser {
     }
   }
 
-  private List<Header> headers(JsonParser json) throws IOException, BadLine {
+  private List<Header> headers(JsonParser json) throws BadLine {
     List<Header> headers = new ArrayList<>();
     switch (json.currentToken()) {
       case VALUE_NULL -> {
@@ -336,7 +335,7 @@ public final class RecordLineParser {
     return headers;
   }
 
-  private Header header(JsonParser json) throws IOException, BadLine {
+  private Header header(JsonParser json) throws BadLine {
     if (json.currentToken() != JsonToken.START_OBJECT) {
       throw new BadLine(line, "each element of its headers must be an object with a key and a value");
     }

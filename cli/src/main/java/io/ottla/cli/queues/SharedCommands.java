@@ -199,7 +199,7 @@ final class SharedCommands {
       QueueClient queues = queues();
       // The request resets every setting that it does not contain, except for a subscription's secret and headers.
       JsonNode current = queues.describe(address());
-      ObjectNode body = current.<ObjectNode>deepCopy().retain("topic", "start").setAll(kind.settings(current));
+      ObjectNode body = current.asObject().deepCopy().retain("topic", "start").setAll(kind.settings(current));
       reconcile(body, changes);
       QueueClient.Stored stored = queues.put(address(), body.setAll(changes));
       requireReplaced(stored);
@@ -219,7 +219,7 @@ final class SharedCommands {
       // The caller of a request that replaces the settings becomes the owner.
       JsonNode current = queues.describe(address());
       QueueClient.Stored stored =
-          queues.put(address(), current.<ObjectNode>deepCopy().retain("topic").setAll(kind.settings(current)));
+          queues.put(address(), current.asObject().deepCopy().retain("topic").setAll(kind.settings(current)));
       requireReplaced(stored);
       if (!stored.description().hasNonNull("owner")) {
         throw new CommandFailure(ExitCode.CONFLICT, subject() + " still has no owner",

@@ -113,7 +113,7 @@ public final class SubscriptionsCommand extends CommandGroup {
     @Override
     void printCreated(JsonNode created) {
       // Secrets that the user has supplied are not printed.
-      ObjectNode description = created.<ObjectNode>deepCopy().without("headers");
+      ObjectNode description = created.asObject().deepCopy().without("headers");
       if (secretFile != null) {
         super.printCreated(description.without("secret"));
       } else if (json) {

@@ -85,7 +85,7 @@ public record RegistryCopy(long nextId, Settings global, SortedMap<String, Subje
       subjects.put(name, new Subject(name, Settings.of(subject), versions));
     }
     return new RegistryCopy(json.path("nextId").asLong(1), Settings.of(json), subjects,
-        json.path("hiddenIds").valueStream().map(JsonNode::asInt).collect(Collectors.toSet()), true);
+        json.path("hiddenIds").valueStream().map(id -> id.asInt(0)).collect(Collectors.toSet()), true);
   }
 
   /** Returns the format of a broker's export, which has each schema once however many versions use it. */

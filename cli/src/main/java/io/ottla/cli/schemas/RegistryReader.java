@@ -80,14 +80,14 @@ final class RegistryReader {
   /** Some registries report their highest id, which may have been deleted permanently. */
   private int highestUsedId(int highestListed) {
     Reply reply = registry.read("/schemas/ids/" + highestListed + "?fetchMaxId=true");
-    return reply.ok() ? Math.max(highestListed, reply.json().path("maxId").asInt()) : highestListed;
+    return reply.ok() ? Math.max(highestListed, reply.json().path("maxId").asInt(0)) : highestListed;
   }
 
   /** A registry may limit the length of a list, or ignore the offset, so a page without a new name is the last one. */
   private Set<String> names() {
     Set<String> names = new TreeSet<>();
     JsonNode page = array(registry.get("/subjects?deleted=true"));
-    while (names.addAll(page.valueStream().map(JsonNode::asString).toList())) {
+    while (names.addAll(page.valueStream().map(name -> name.asString("")).toList())) {
       page = array(registry.get("/subjects?deleted=true&offset=" + names.size()));
     }
     return names;
@@ -121,7 +121,8 @@ final class RegistryReader {
   }
 
   private Set<Integer> numbers(String path) {
-    return new TreeSet<>(array(registry.find(path).orElse(Json.array())).valueStream().map(JsonNode::asInt).toList());
+    return new TreeSet<>(
+        array(registry.find(path).orElse(Json.array())).valueStream().map(version -> version.asInt(0)).toList());
   }
 
   private static JsonNode array(JsonNode list) {

@@ -23,17 +23,17 @@ public record SchemaVersion(VersionKey key, int id, String guid, boolean deleted
   /** Converts a version object of the registry's API, or the result of {@link #schemaJson}. */
   static SchemaVersion of(String subject, JsonNode json, boolean deleted) {
     ObjectNode body = Json.object().put("schemaType", json.path("schemaType").asString("AVRO"))
-        .put("schema", json.path("schema").asString());
+        .put("schema", json.path("schema").asString(""));
     for (JsonNode reference : json.path("references")) {
-      body.withArrayProperty("references").addObject().put("name", reference.path("name").asString())
-          .put("subject", reference.path("subject").asString()).put("version", reference.path("version").asInt());
+      body.withArrayProperty("references").addObject().put("name", reference.path("name").asString(""))
+          .put("subject", reference.path("subject").asString("")).put("version", reference.path("version").asInt(0));
     }
     for (String name : List.of("metadata", "ruleSet")) {
       if (!json.path(name).isEmpty()) {
         body.set(name, json.path(name));
       }
     }
-    return new SchemaVersion(new VersionKey(subject, json.path("version").asInt()), json.path("id").asInt(),
+    return new SchemaVersion(new VersionKey(subject, json.path("version").asInt(0)), json.path("id").asInt(0),
         json.path("guid").asString(""), deleted, body);
   }
 

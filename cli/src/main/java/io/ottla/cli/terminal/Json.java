@@ -1,13 +1,13 @@
 package io.ottla.cli.terminal;
 
 import io.ottla.formats.json.JsonDefaults;
+import io.ottla.formats.json.JsonFailure;
 import java.io.IOException;
 import tools.jackson.core.JacksonException;
 import tools.jackson.core.StreamReadFeature;
 import tools.jackson.databind.DeserializationFeature;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.ObjectMapper;
-import tools.jackson.databind.ObjectWriter;
 import tools.jackson.databind.node.ArrayNode;
 import tools.jackson.databind.node.ObjectNode;
 
@@ -36,24 +36,19 @@ public final class Json {
 
   /** Parses exactly one JSON value. */
   public static JsonNode parse(byte[] bytes) throws IOException {
-    return MAPPER.readTree(bytes);
+    try {
+      return MAPPER.readTree(bytes);
+    } catch (JacksonException e) {
+      throw JsonFailure.checked(e);
+    }
   }
 
   public static String compact(Object value) {
-    return write(MAPPER.writer(), value);
+    return MAPPER.writeValueAsString(value);
   }
 
   /** Serializes a value as indented JSON, for human readers and for state files. */
   public static String pretty(Object value) {
-    return write(MAPPER.writerWithDefaultPrettyPrinter(), value);
+    return MAPPER.writerWithDefaultPrettyPrinter().writeValueAsString(value);
   }
-
-  private static String write(ObjectWriter writer, Object value) {
-    try {
-      return writer.writeValueAsString(value);
-    } catch (JacksonException e) {
-      throw new IllegalStateException(e);
-    }
-  }
-
 }

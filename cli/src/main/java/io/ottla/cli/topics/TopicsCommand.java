@@ -163,7 +163,7 @@ public final class TopicsCommand extends CommandGroup {
     }
 
     private JsonNode withOffsets(JsonNode described, List<Partition> partitions) {
-      ObjectNode copy = described.deepCopy();
+      ObjectNode copy = described.asObject().deepCopy();
       for (JsonNode partition : copy.path("partitions")) {
         partitions.stream().filter(shown -> shown.id() == partition.path("partition").asInt())
             .flatMap(shown -> shown.offsets().stream()).forEach(offsets -> {

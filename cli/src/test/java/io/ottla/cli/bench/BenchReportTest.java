@@ -61,4 +61,11 @@ class BenchReportTest {
     assertThat(row.path("records_per_s").path("max").asDouble()).isEqualTo(3_000);
     assertThat(row.path("max_ms").asDouble()).isCloseTo(3, within(0.01));
   }
+
+  @Test
+  void aBaselineWithoutANumberHasNoRatio() {
+    JsonNode other = report("Peer", 10, 20, 200).json();
+    other.at("/rows/0/records_per_s").asObject().put("median", "n/a");
+    assertThat(report("Ottla", 60, 20, 30).markdown(other).getLast()).endsWith("| 3.00 | – | – |");
+  }
 }

@@ -128,4 +128,13 @@ class DataDirectoryTest {
 
     assertThat(order).containsExactly("first", "second");
   }
+
+  @Test
+  void aCorruptStateFileIsReportedWithItsName() throws IOException {
+    directory().store(ClusterSpec.combined(0, Map.of()));
+    Path file = Files.writeString(directory().root().resolve("cluster.json"), "{\"version\":");
+
+    assertThatThrownBy(directory()::load).isInstanceOf(CommandFailure.class)
+        .hasMessageStartingWith("cannot read " + file);
+  }
 }

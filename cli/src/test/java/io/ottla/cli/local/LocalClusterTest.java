@@ -182,7 +182,8 @@ class LocalClusterTest {
 
   private List<String> kafkaAddresses() throws IOException {
     String status = new Cli(root).run("status", "--json", "--data-dir", root.toString()).out();
-    return Json.parse(status.getBytes(StandardCharsets.UTF_8)).findValuesAsString("kafkaAddress");
+    return Json.parse(status.getBytes(StandardCharsets.UTF_8)).findValues("kafkaAddress").stream()
+        .map(address -> address.isNull() ? "null" : address.stringValue()).toList();
   }
 
   @Test

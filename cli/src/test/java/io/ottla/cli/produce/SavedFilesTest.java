@@ -54,11 +54,11 @@ class SavedFilesTest {
   }
 
   @ParameterizedTest
-  @CsvSource(delimiter = '#', textBlock = """
-      id,weight|,kg|a,1|         # id # line 2: it looks like a row of units
-      id,weight|[-],[kg]|a,1|    # '' # line 2: it looks like a row of units
-      id,weight|a,1|Total,1|,|   # id # line 3: it is the last row and looks like a row of totals
-      id,weight|a,1|id,weight|b,2| # '' # line 3: it repeats the column names
+  @CsvSource(delimiter = ';', textBlock = """
+      id,weight|,kg|a,1|         ; id ; line 2: it looks like a row of units
+      id,weight|[-],[kg]|a,1|    ; '' ; line 2: it looks like a row of units
+      id,weight|a,1|Total,1|,|   ; id ; line 3: it is the last row and looks like a row of totals
+      id,weight|a,1|id,weight|b,2| ; '' ; line 3: it repeats the column names
       """)
   void rowsAroundTheDataAreRejectedUnlessAllRowsAreData(String text, String key, String error) {
     Parsed rejected = csv(text, key, CsvOptions.NONE);
@@ -93,6 +93,7 @@ class SavedFilesTest {
       {"user":"a","n":NaN}        | NaN is not a JSON number
       {"user":"a","n":-Infinity}  | -Infinity is not a JSON number
       {"user":"a" /* x */}        | JSON has no comments
+      {"user":"a","n":0x1F}       | JSON has no hexadecimal numbers
       {"user":"a","n":+1}         | it is not JSON
       """)
   void invalidJsonIsExplainedWithoutTheParsersSettings(String line, String reason) {
