@@ -83,6 +83,7 @@
     <hdrhistogram.version>2.2.2</hdrhistogram.version>
     <!-- cluster-tests/console/package.json must name the same versions, for the type check. -->
     <lit.version>3.3.3</lit.version>
+    <!-- No later version of uPlot is available as a Maven artifact. -->
     <uplot.version>1.6.30</uplot.version>
     <!-- kafka-clients uses the same libraries. They decode the batches of clients, so keep them newer than Kafka's. -->
     <zstd.version>1.6.0-3</zstd.version>
@@ -93,7 +94,7 @@
     <archunit.version>1.5.1</archunit.version>
     <wiremock.version>3.13.3</wiremock.version>
     <standardwebhooks.version>1.3.0</standardwebhooks.version>
-    <kubernetes-model.version>6.14.0</kubernetes-model.version>
+    <kubernetes-model.version>8.0.0</kubernetes-model.version>
     <!-- Client version 21 models Kubernetes 1.30, the oldest version that k8s/ supports. -->
     <kubernetes-client.version>21.0.2</kubernetes-client.version>
     <helm-java.version>0.0.21</helm-java.version>
@@ -239,7 +240,9 @@
       <dependency><groupId>com.tngtech.archunit</groupId><artifactId>archunit-junit6</artifactId><version>${archunit.version}</version></dependency>
       <dependency><groupId>org.wiremock</groupId><artifactId>wiremock-standalone</artifactId><version>${wiremock.version}</version></dependency>
       <dependency><groupId>com.standardwebhooks</groupId><artifactId>standardwebhooks</artifactId><version>${standardwebhooks.version}</version></dependency>
-      <dependency><groupId>io.fabric8</groupId><artifactId>kubernetes-model</artifactId><version>${kubernetes-model.version}</version></dependency>
+      <dependency><groupId>io.fabric8</groupId><artifactId>kubernetes-model-apps</artifactId><version>${kubernetes-model.version}</version></dependency>
+      <dependency><groupId>io.fabric8</groupId><artifactId>kubernetes-model-networking</artifactId><version>${kubernetes-model.version}</version></dependency>
+      <dependency><groupId>io.fabric8</groupId><artifactId>kubernetes-model-policy</artifactId><version>${kubernetes-model.version}</version></dependency>
       <!-- Only the model classes are used, and they need only Gson. -->
       <dependency>
         <groupId>io.kubernetes</groupId><artifactId>client-java-api</artifactId><version>${kubernetes-client.version}</version>

@@ -28,4 +28,4 @@ jobs:
       - run: mvn -B package -Psbom -DskipTests -pl distribution -am
       - run: |
           go run github.com/google/osv-scanner/v2/cmd/osv-scanner@latest scan source \
-            --config .mvn/osv-scanner.toml --lockfile distribution/target/ottla-*.cdx.json
+            --lockfile distribution/target/ottla-*.cdx.json

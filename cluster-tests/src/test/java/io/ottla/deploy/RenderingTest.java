@@ -49,7 +49,7 @@ class RenderingTest {
   private static Map<String, JsonNode> comparable(Rendering rendering) {
     Map<String, JsonNode> objects = new TreeMap<>();
     for (JsonNode document : rendering.documents()) {
-      ObjectNode copy = document.deepCopy();
+      ObjectNode copy = document.asObject().deepCopy();
       ObjectNode metadata = (ObjectNode) copy.path("metadata");
       metadata.remove("namespace");
       if (metadata.path("labels") instanceof ObjectNode labels) {

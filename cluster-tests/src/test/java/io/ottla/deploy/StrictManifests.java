@@ -20,6 +20,7 @@ import tools.jackson.core.StreamReadFeature;
 import tools.jackson.databind.DeserializationFeature;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.ObjectMapper;
+import tools.jackson.databind.cfg.MapperConfig;
 import tools.jackson.databind.introspect.Annotated;
 import tools.jackson.databind.introspect.JacksonAnnotationIntrospector;
 import tools.jackson.dataformat.yaml.YAMLFactory;
@@ -47,7 +48,7 @@ final class StrictManifests {
     private static final long serialVersionUID = 1L;
 
     @Override
-    public Boolean hasAnySetter(Annotated annotated) {
+    public Boolean hasAnySetter(MapperConfig<?> config, Annotated annotated) {
       return false;
     }
   }

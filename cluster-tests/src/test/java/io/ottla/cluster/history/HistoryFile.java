@@ -6,6 +6,7 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.function.Consumer;
+import tools.jackson.core.JacksonException;
 import tools.jackson.databind.ObjectReader;
 
 /** A history on disk; read as often as needed, since it may be larger than memory. */
@@ -20,7 +21,7 @@ public record HistoryFile(Path path) implements History {
         try {
           Event event = JSON.readValue(line);
           visitor.accept(event);
-        } catch (IOException e) {
+        } catch (JacksonException e) {
           throw new IllegalStateException(path + " line " + number + " is not an event: " + line, e);
         }
         number++;

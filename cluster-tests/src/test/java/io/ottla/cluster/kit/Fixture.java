@@ -66,7 +66,7 @@ public final class Fixture implements ClusterExtension {
     if (store.get(name) == null) {
       cluster = definition.get();
       // JUnit also stops the nodes if their start fails.
-      store.put(name, (Store.CloseableResource) () -> cluster().stop(failed));
+      store.put(name, (AutoCloseable) () -> cluster().stop(failed));
       cluster().start(name);
     }
     assertThat(exitedNodes()).as("nodes of %s that exited before this class", name).isEmpty();
