@@ -8,7 +8,9 @@ import io.ottla.broker.metrics.RefreshLoop;
 import io.ottla.broker.runtime.BrokerView;
 import io.ottla.common.config.NodeConfig;
 import io.ottla.common.time.MonotonicClock;
+import io.ottla.formats.json.JsonDefaults;
 import org.springframework.beans.factory.ObjectProvider;
+import org.springframework.boot.actuate.endpoint.jackson.EndpointJsonMapper;
 import org.springframework.boot.health.actuate.endpoint.HealthEndpoint;
 import org.springframework.boot.health.actuate.endpoint.HttpCodeStatusMapper;
 import org.springframework.boot.health.contributor.HealthIndicator;
@@ -16,11 +18,19 @@ import org.springframework.boot.web.servlet.FilterRegistrationBean;
 import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Configuration;
 import org.springframework.context.annotation.PropertySource;
+import tools.jackson.databind.json.JsonMapper;
 
 /** The broker's health indicators and metrics, and the {@code /livez} and {@code /readyz} probes. */
 @Configuration(proxyBeanMethods = false)
 @PropertySource("classpath:io/ottla/broker/boot/management.properties")
 public class BrokerHealthWiring {
+  /** Spring Boot's own mapper would sort the fields, so that a health response would not start with its status. */
+  @Bean
+  EndpointJsonMapper endpointJsonMapper() {
+    JsonMapper mapper = JsonDefaults.mapper().build();
+    return () -> mapper;
+  }
+
   @Bean
   BrokerHealth brokerHealth(HealthSource source, MonotonicClock clock, NodeConfig config) {
     return new BrokerHealth(source, clock, config.faults());

@@ -5,7 +5,6 @@ import io.ottla.broker.http.api.BodyReader;
 import io.ottla.broker.http.api.ClusterInterceptor;
 import io.ottla.broker.http.api.CrossSiteFilter;
 import io.ottla.broker.http.api.JsonBodyResolver;
-import io.ottla.broker.http.api.QueryParameters;
 import io.ottla.broker.http.api.StartedInterceptor;
 import io.ottla.broker.http.api.options.FieldsFromQuery;
 import io.ottla.broker.http.api.options.OptionCheck;
@@ -72,7 +71,6 @@ class ClientApiMvc implements WebMvcConfigurer {
     registry.addInterceptor(new RegistryInterceptor()).addPathPatterns(REGISTRY);
     registry.addInterceptor(options).addPathPatterns(API).addPathPatterns(REGISTRY);
     registry.addInterceptor(started).addPathPatterns(API).addPathPatterns(REGISTRY);
-    registry.addInterceptor(check(QueryParameters::requireDecodable)).addPathPatterns(API).addPathPatterns(REGISTRY);
     registry.addInterceptor(check(Accept::requireJson)).addPathPatterns(API)
         .excludePathPatterns("/", "/topics/*/partitions/*/records", "/topics/*/records",
             "/topics/*/partitions/*/records/*",

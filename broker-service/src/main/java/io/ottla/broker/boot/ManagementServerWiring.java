@@ -1,7 +1,7 @@
 package io.ottla.broker.boot;
 
 import io.ottla.common.config.NodeConfig;
-import io.ottla.common.http.ManagementHostFilter;
+import io.ottla.common.http.ManagementFilter;
 import org.springframework.boot.actuate.autoconfigure.web.ManagementContextConfiguration;
 import org.springframework.boot.actuate.autoconfigure.web.ManagementContextType;
 import org.springframework.context.annotation.Bean;
@@ -10,7 +10,7 @@ import org.springframework.context.annotation.Bean;
 @ManagementContextConfiguration(value = ManagementContextType.CHILD, proxyBeanMethods = false)
 class ManagementServerWiring {
   @Bean
-  ManagementHostFilter managementHostFilter(NodeConfig config) {
-    return new ManagementHostFilter(config);
+  ManagementFilter managementFilter(NodeConfig config) {
+    return new ManagementFilter(config);
   }
 }

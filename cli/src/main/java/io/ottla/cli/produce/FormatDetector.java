@@ -7,7 +7,6 @@ import tools.jackson.core.JacksonException;
 import tools.jackson.core.JsonParser;
 import tools.jackson.core.JsonToken;
 import tools.jackson.core.ObjectReadContext;
-import tools.jackson.core.exc.UnexpectedEndOfInputException;
 import tools.jackson.core.json.JsonFactory;
 
 /**
@@ -89,10 +88,8 @@ final class FormatDetector {
       parser.skipChildren();
       // If more text follows the value on the same line, as in "[1] first", the line is plain text.
       return to == head.length && to != lineEnd ? Found.STARTED : parser.nextToken() == null ? Found.WHOLE : Found.NONE;
-    } catch (UnexpectedEndOfInputException e) {
-      return Found.STARTED;
     } catch (JacksonException e) {
-      return Found.NONE;
+      return JsonValues.isIncomplete(e) ? Found.STARTED : Found.NONE;
     }
   }
 

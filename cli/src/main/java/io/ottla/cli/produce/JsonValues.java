@@ -14,7 +14,6 @@ import tools.jackson.core.JsonParser;
 import tools.jackson.core.JsonToken;
 import tools.jackson.core.ObjectReadContext;
 import tools.jackson.core.async.ByteArrayFeeder;
-import tools.jackson.core.exc.UnexpectedEndOfInputException;
 import tools.jackson.core.json.JsonFactory;
 
 /**
@@ -49,11 +48,16 @@ final class JsonValues implements RecordSource {
     long line = lines.number();
     try {
       return value(line, stripped(text), keyPath, keys);
-    } catch (UnexpectedEndOfInputException e) {
-      return value(line, readMultilineValue(line, text));
     } catch (JacksonException e) {
+      if (isIncomplete(e))
+        return value(line, readMultilineValue(line, text));
       throw notJson(line, e);
     }
+  }
+
+  /** Returns whether the text ends within a value. Jackson has no type of exception that covers an end after a comma. */
+  static boolean isIncomplete(JacksonException e) {
+    return ("" + e.getOriginalMessage()).startsWith("Unexpected end-of-input");
   }
 
   private InputRecord value(long line, byte[] text) throws BadLine {

@@ -12,6 +12,12 @@ class RecordInputTest {
     return Parsed.of(line + "\n", InputFormat.RECORD, "");
   }
 
+  @ParameterizedTest
+  @CsvSource({"JSON", "AUTO"})
+  void theFirstLineOfAValueMayEndWithAComma(InputFormat format) {
+    assertThat(Parsed.of("{\"z\": 1,\n \"id\": 2}\n", format, "").values()).containsExactly("{\"z\":1,\"id\":2}");
+  }
+
   @Test
   void theKeyFieldMayHaveADotInItsName() {
     assertThat(

@@ -8,10 +8,11 @@ import io.ottla.common.config.Role;
 import io.ottla.common.fault.NodeFaults;
 import io.ottla.common.http.FaultEndpoints;
 import io.ottla.common.http.InternalServer;
-import io.ottla.common.http.ManagementHostFilter;
+import io.ottla.common.http.ManagementFilter;
 import io.ottla.common.http.NodeCredentials;
 import io.ottla.common.http.PemBundles;
 import io.ottla.common.time.MonotonicClock;
+import io.ottla.formats.json.JsonDefaults;
 import java.util.Arrays;
 import java.util.Set;
 import org.springframework.beans.factory.ObjectProvider;
@@ -26,6 +27,7 @@ import org.springframework.context.annotation.Configuration;
 import org.springframework.context.annotation.Import;
 import org.springframework.context.annotation.Lazy;
 import org.springframework.core.env.Environment;
+import tools.jackson.databind.json.JsonMapper;
 
 /**
  * The Spring Boot application of a controller-only process. It imports only the auto-configurations that
@@ -52,6 +54,12 @@ public class ControllerApplication {
   @ImportAutoConfiguration(SslAutoConfiguration.class)
   static class Certificates {}
 
+  /** Spring Boot's own mapper would sort the fields, so that a health response would not start with its status. */
+  @Bean
+  JsonMapper actuatorJson() {
+    return JsonDefaults.mapper().build();
+  }
+
   @Bean
   MonotonicClock monotonicClock() {
     return MonotonicClock.system();
@@ -77,8 +85,8 @@ public class ControllerApplication {
 
   /** A controller's only Spring web server is the management server. */
   @Bean
-  ManagementHostFilter managementHostFilter(NodeConfig config) {
-    return new ManagementHostFilter(config);
+  ManagementFilter managementFilter(NodeConfig config) {
+    return new ManagementFilter(config);
   }
 
   @Bean

@@ -1,6 +1,7 @@
 package io.ottla.broker.http.api;
 
 import io.ottla.common.error.ErrorCode;
+import io.ottla.common.error.OttlaException;
 import io.ottla.common.memory.HeldMemory;
 import jakarta.servlet.Filter;
 import jakarta.servlet.FilterChain;
@@ -132,15 +133,28 @@ public final class ApiFilter implements Filter {
     HttpServletRequest served = rewritten ? new NormalizedRequest(request, normal) : request;
     if (PROBES.contains(normal) || (isRead(request) && DOCUMENTATION.matcher(normal).matches())) {
       request.setAttribute(DISPATCHED, true);
-      chain.doFilter(served, response);
+      if (acceptsQuery(served, response)) {
+        chain.doFilter(served, response);
+      }
       return;
     }
     authenticationFilter.get().enter(served, response, () -> {
       request.setAttribute(DISPATCHED, true);
-      if (!direct.get().handle(served, response)) {
+      if (acceptsQuery(served, response) && !direct.get().handle(served, response)) {
         chain.doFilter(served, response);
       }
     });
+  }
+
+  /** Responds with an error and returns false if the query string is invalid. */
+  private static boolean acceptsQuery(HttpServletRequest request, HttpServletResponse response) throws IOException {
+    try {
+      QueryParameters.requireDecodable(request);
+      return true;
+    } catch (OttlaException e) {
+      ErrorResponseWriter.write(request, response, e);
+      return false;
+    }
   }
 
   private void addHeaders(HttpServletRequest request, HttpServletResponse response, String path) {

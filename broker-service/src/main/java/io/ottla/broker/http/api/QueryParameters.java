@@ -146,8 +146,8 @@ public final class QueryParameters {
     throw invalid(name, "a whole number of at least " + min + ".");
   }
 
-  /** Rejects a query string with undecodable or too many parameters, which Tomcat would silently drop. */
-  public static void requireDecodable(HttpServletRequest request) {
+  /** Rejects a query string for which Tomcat would throw as soon as any code reads a parameter. */
+  static void requireDecodable(HttpServletRequest request) {
     String query = request.getQueryString();
     if (query == null) {
       return;
@@ -157,6 +157,9 @@ public final class QueryParameters {
       throw ErrorCode.INVALID_QUERY_PARAMETER.exception("There are more than " + MAX_PARAMETERS + " query parameters.");
     }
     for (String parameter : parameters) {
+      if (parameter.startsWith("=")) {
+        throw ErrorCode.INVALID_QUERY_PARAMETER.exception("A query parameter has no name.");
+      }
       if (parameter.indexOf('%') >= 0 && !decodes(parameter)) {
         throw ErrorCode.INVALID_QUERY_PARAMETER.exception("Query parameter '" + parameter.split("=", 2)[0]
             + "' is not percent-encoded UTF-8; a percent sign itself is written %25.");

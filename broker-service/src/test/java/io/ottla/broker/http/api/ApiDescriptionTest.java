@@ -26,6 +26,7 @@ import org.springframework.core.io.ClassPathResource;
 import org.springframework.web.method.HandlerMethod;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.ObjectMapper;
+import tools.jackson.databind.node.ObjectNode;
 
 /**
  * The OpenAPI document tells the truth. {@link ApiServer} compares every answer that any test gets with it; here every
@@ -70,6 +71,12 @@ class ApiDescriptionTest {
     // Springdoc generates an id for an operation that has none, and appends a number to an id that occurs twice.
     assertThat(document.operations()).extracting(operation -> operation.node().path("operationId").asString())
         .doesNotHaveDuplicates().containsExactlyInAnyOrderElementsOf(declaredOperationIds());
+  }
+
+  @Test
+  void noParameterHasTheTypeNull() throws Exception {
+    assertThat(ApiServer.document().operations()).flatMap(one -> one.node().path("parameters").findValues("type"))
+        .isNotEmpty().allMatch(JsonNode::isString);
   }
 
   private static List<String> declaredOperationIds() {
@@ -173,6 +180,30 @@ class ApiDescriptionTest {
       cluster.failure = new IllegalStateException("a bug");
       call(operation, url, body.getKey(), body.getValue());
       cluster.failure = null;
+    }
+  }
+
+  /** Jackson's accessors throw for a value of another type. */
+  @Test
+  void aFieldOfTheWrongTypeIsNeverAnInternalError() throws Exception {
+    for (Operation operation : ApiServer.document().operations()) {
+      if (operation.bodies().isEmpty() || operation.path().matches("/(mirrors|queues|subscriptions)/.*|.*/storage/.*")) {
+        continue; // the fake cluster does not implement these features, whose bodies are bound to records
+      }
+      Map.Entry<String, String> example = operation.bodies().getFirst();
+      JsonNode body = MAPPER.readTree(example.getValue());
+      for (String field : List.of("topic_id", "timestamp", "partition", "offset", "version", "id", "guid", "schemaType",
+          "normalize", "compatibility", "mode", "nextId", "timeout")) {
+        for (JsonNode parent : List.of(body, body.at("/offsets/0"), body.at("/timestamps/0"))) {
+          if (parent instanceof ObjectNode object) {
+            ObjectNode original = object.deepCopy();
+            object.putArray(field).add(1);
+            assertThat(call(operation, operation.example(), example.getKey(), body.toString()).statusCode())
+                .as(operation + " " + body).isNotEqualTo(500);
+            object.removeAll().setAll(original);
+          }
+        }
+      }
     }
   }
 

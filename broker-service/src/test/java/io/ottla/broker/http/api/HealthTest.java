@@ -111,6 +111,11 @@ class HealthTest {
   }
 
   @Test
+  void anInvalidQueryIsRejected() throws Exception {
+    assertThat(management("/actuator/health?x=%FF").statusCode()).isEqualTo(400);
+  }
+
+  @Test
   void onlyHealthMetricsAndInfoAreShown() throws Exception {
     for (String path : new String[] {"env", "heapdump", "beans", "loggers", "configprops", "shutdown", "threaddump",
         "mappings", "metrics"}) {

@@ -192,6 +192,7 @@ public final class ApiDescription implements OperationCustomizer, OpenApiCustomi
       operation.setParameters(operation.getParameters().stream().sorted(Comparator.comparingInt(
           (Parameter one) -> one.getIn().equals("path") ? path.indexOf("{" + one.getName() + "}") : path.length()))
           .toList());
+      operation.getParameters().forEach(ApiDescription::excludeNull);
     }
     if (doc.body() != Void.class) {
       operation.setRequestBody(new RequestBody().content(new Content().addMediaType(MediaTypes.defaultFor(path),
@@ -206,6 +207,14 @@ public final class ApiDescription implements OperationCustomizer, OpenApiCustomi
       for (ExampleObject one : doc.examples()) {
         body.addExamples(one.name(), new Example().summary(one.summary()).value(Examples.parse(one.value())));
       }
+    }
+  }
+
+  /** Springdoc gives a {@code @Nullable} parameter the type null, but a URL can only omit a parameter. */
+  private static void excludeNull(Parameter parameter) {
+    Schema<?> schema = parameter.getSchema();
+    if (schema != null && schema.getTypes() != null && schema.getTypes().contains("null")) {
+      schema.getTypes().remove("null");
     }
   }
 

@@ -5,7 +5,6 @@ import io.ottla.broker.http.api.Accept;
 import io.ottla.broker.http.api.AuthenticationFilter;
 import io.ottla.broker.http.api.DirectHandler;
 import io.ottla.broker.http.api.ErrorAdvice;
-import io.ottla.broker.http.api.QueryParameters;
 import io.ottla.broker.http.api.StartedInterceptor;
 import io.ottla.broker.http.api.options.OptionCheck;
 import io.ottla.broker.http.api.records.produce.BodyProduceController;
@@ -92,7 +91,6 @@ public final class DirectRecords implements DirectHandler {
       HttpServletRequest request,
       HttpServletResponse response) throws IOException, InterruptedException {
     started.admit(request, topic, partition);
-    QueryParameters.requireDecodable(request);
     if (!read && !anyBody) {
       Accept.requireJson(request);
     }
