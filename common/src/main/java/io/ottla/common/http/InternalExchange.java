@@ -6,7 +6,6 @@ import io.ottla.common.memory.HeldMemory;
 import io.ottla.common.wire.ErrorReply;
 import io.ottla.common.wire.LeaderAddress;
 import io.ottla.common.wire.WireJson;
-import io.ottla.common.wire.replica.BinaryFrame;
 import jakarta.servlet.http.HttpServletRequest;
 import jakarta.servlet.http.HttpServletResponse;
 import java.io.EOFException;
@@ -87,14 +86,6 @@ public final class InternalExchange {
   /** Responds with status 200 and already encoded JSON. */
   public static void reply(HttpServletResponse response, byte[] json) throws IOException {
     write(response, 200, "application/json", json);
-  }
-
-  /** Responds with status 200 and writes the header of a {@link BinaryFrame}. The caller writes the payload, if any. */
-  public static void startFrame(HttpServletResponse response, byte[] head, long payloadLength) throws IOException {
-    response.setStatus(200);
-    response.setContentType(BinaryFrame.MEDIA_TYPE);
-    response.setContentLengthLong(head.length + payloadLength);
-    response.getOutputStream().write(head);
   }
 
   public static void reject(HttpServletResponse response, ErrorCode code, String message,

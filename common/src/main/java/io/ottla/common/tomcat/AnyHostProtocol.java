@@ -24,6 +24,7 @@ import org.apache.coyote.http11.upgrade.InternalHttpUpgradeHandler;
 import org.apache.tomcat.util.buf.MessageBytes;
 import org.apache.tomcat.util.http.MimeHeaders;
 import org.apache.tomcat.util.net.AbstractEndpoint.Handler.SocketState;
+import org.apache.tomcat.util.net.ApplicationBufferHandler;
 import org.apache.tomcat.util.net.NioChannel;
 import org.apache.tomcat.util.net.NioEndpoint;
 import org.apache.tomcat.util.net.SocketWrapperBase;
@@ -118,6 +119,16 @@ public final class AnyHostProtocol extends Http11NioProtocol {
     if (request.getAttribute(CONNECTION) instanceof AnyHostProcessor connection) {
       connection.endInput();
     }
+  }
+
+  /**
+   * Waits for more of the request body and discards it. Returns false at its end. This also works after the response is
+   * complete, when Tomcat has closed the servlet's input stream.
+   */
+  public static boolean discardInput(ServletRequest request) throws IOException {
+    return request.getAttribute(CONNECTION) instanceof AnyHostProcessor connection
+        ? connection.getRequest().doRead(new DiscardedInput()) >= 0
+        : request.getInputStream().skip(1) > 0;
   }
 
   /** Returns the bytes of the request body that have been read. */

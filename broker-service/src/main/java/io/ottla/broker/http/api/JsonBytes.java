@@ -247,7 +247,9 @@ public final class JsonBytes {
         paced.write(chunk);
       }
     }
-    out.write(bytes, 0, length);
+    if (length > 0) { // a response that has reached its Content-Length rejects even an empty write
+      out.write(bytes, 0, length);
+    }
   }
 
   @Override

@@ -21,8 +21,6 @@ final class UnreadBodies {
   private static final int LONG_MS = 30_000;
   private static final int SHORT_MS = 1_000;
   private static final int SMALL_BODY_BYTES = 256 * 1024;
-  /** The buffer for discarded bytes. All threads share it, because its content is never read. */
-  private static final byte[] DISCARDED = new byte[64 * 1024];
 
   private final Semaphore longDrains;
   private final Semaphore shortDrains;
@@ -65,7 +63,7 @@ final class UnreadBodies {
     try {
       long endNanos = nanoTime.getAsLong() + maxMs * 1_000_000L;
       AnyHostProtocol.setReadTimeout(request, maxMs);
-      while (request.getInputStream().read(DISCARDED) >= 0 && nanoTime.getAsLong() < endNanos) {
+      while (AnyHostProtocol.discardInput(request) && nanoTime.getAsLong() < endNanos) {
         Thread.yield(); // give priority to admitted requests
       }
     } catch (IOException e) {

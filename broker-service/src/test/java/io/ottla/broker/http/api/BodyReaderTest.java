@@ -85,6 +85,20 @@ class BodyReaderTest {
   }
 
   @Test
+  void aRejectionArrivesAlthoughAllChunksOfALargeBodyAreSentFirst() throws IOException {
+    byte[] chunk = ("100000\r\n" + "x".repeat(0x100000) + "\r\n").getBytes(StandardCharsets.US_ASCII);
+    try (Socket socket = connect()) {
+      OutputStream out = socket.getOutputStream();
+      out.write(head("Transfer-Encoding: chunked"));
+      for (int i = 0; i < 24; i++) {
+        out.write(chunk);
+      }
+      out.write("0\r\n\r\n".getBytes(StandardCharsets.US_ASCII));
+      assertThat(statusLine(socket)).startsWith("HTTP/1.1 413");
+    }
+  }
+
+  @Test
   void whoeverAsksBeforeSendingALargeBodyHearsTheRefusalInsteadOfThePermission() throws IOException {
     try (Socket socket = connect()) {
       socket.getOutputStream().write(head("Content-Length: 24000000\r\nExpect: 100-continue"));

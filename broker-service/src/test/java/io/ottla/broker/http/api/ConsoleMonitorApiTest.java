@@ -165,7 +165,7 @@ class ConsoleMonitorApiTest {
     nodes.usageRequests.clear();
     JsonNode bySize = get("admin", "topics?sort=-bytes");
     assertThat(bySize.findValuesAsString("name")).containsExactly("b1", "a-1", "__internal", "a-2", "orders");
-    assertThat(bySize.findValuesAsString("bytes")).containsExactly("500", "300", "null", "null", "null");
+    assertThat(bySize.findValuesAsString("bytes")).containsExactly("500", "300", "", "", "");
     assertThat(bySize.at("/topics/4/retention_ms").asLong()).isEqualTo(1000);
     assertThat(bySize.at("/topics/4/cleanup_policy").asString()).isEqualTo("delete");
     assertThat(nodes.usageRequests).extracting(UsageRequest::brokerId).containsExactly(1, 3);
@@ -209,7 +209,7 @@ class ConsoleMonitorApiTest {
         'full_log_dirs':[]}"""));
     assertThat(brokers.findValuesAsString("state")).containsExactly("ACTIVE", "ACTIVE", "ACTIVE", "FENCED");
     assertThat(brokers.findValuesAsString("reachable")).containsExactly("true", "true", "false", "false");
-    assertThat(brokers.findValuesAsString("disk_usable_bytes")).containsExactly("60", "null", "null", "null");
+    assertThat(brokers.findValuesAsString("disk_usable_bytes")).containsExactly("60", "", "", "");
   }
 
   @Test
@@ -219,7 +219,7 @@ class ConsoleMonitorApiTest {
     JsonNode quorum = get("admin", "quorum");
     assertThat(quorum.path("leader_id").isNull()).isTrue();
     assertThat(quorum.path("term").asLong()).isEqualTo(4);
-    assertThat(quorum.findValuesAsString("role")).containsExactly("PRE_CANDIDATE", "CANDIDATE", "null");
+    assertThat(quorum.findValuesAsString("role")).containsExactly("PRE_CANDIDATE", "CANDIDATE", "");
 
     nodes.status.put(2, completedFuture(Statuses.of(2, "LEADER", 40, 2)));
     assertThat(get("admin", "quorum").path("history").findValuesAsString("term")).endsWith("40");

@@ -202,7 +202,7 @@ class QueueMessagesApiTest {
     String own = receive("").get(0).path("receipt").asString();
 
     JsonNode mixed = json(send("POST", QUEUE + "/ack", "{'receipts':['" + foreign + "','" + own + "','','%']}"));
-    assertThat(mixed.findValuesAsString("error_code")).containsExactly("400", "null", "400", "400");
+    assertThat(mixed.findValuesAsString("error_code")).containsExactly("400", "", "400", "400");
     assertThat(mixed.findValuesAsString("receipt")).containsExactly(foreign, own, "", "%");
     HttpResponse<String> none = send("POST", QUEUE + "/ack", "{'receipts':['" + foreign + "']}");
     assertThat(outcome(none)).isEqualTo("400/400");

@@ -11,6 +11,7 @@ import java.lang.reflect.Method;
 import java.util.Arrays;
 import java.util.Collections;
 import java.util.HashMap;
+import java.util.Locale;
 import java.util.Map;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -176,7 +177,7 @@ public final class OptionCheck implements HandlerInterceptor {
 
   /** Restores the usual spelling of a header's name, which the server may have converted to lower case. */
   private static String capitalized(String name) {
-    char[] letters = name.toCharArray();
+    char[] letters = name.toLowerCase(Locale.ROOT).toCharArray();
     for (int i = 0; i < letters.length; i++) {
       if (i == 0 || letters[i - 1] == '-') {
         letters[i] = Character.toUpperCase(letters[i]);
