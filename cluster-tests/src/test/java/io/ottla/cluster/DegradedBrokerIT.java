@@ -119,7 +119,8 @@ class DegradedBrokerIT {
     assertThat(check.path("degraded").asString()).startsWith(message);
     assertThat(get(healthy.clientUrl() + "/ottla/v1/history").findValuesAsString("degraded_reason").getFirst())
         .startsWith(reason);
-    assertThat(get(victim.managementUrl() + "/actuator/health/latency").path("status").asString()).isEqualTo("DEGRADED");
+    assertThat(get(victim.managementUrl() + "/actuator/health/latency").path("status").asString())
+        .isEqualTo("DEGRADED");
     assertThat(get(victim.clientUrl() + "/livez").path("status").asString()).isEqualTo("UP");
     assertThat(get(victim.managementUrl() + "/actuator/health/broker").path("status").asString()).isEqualTo("UP");
     assertThat(cluster.api(victim).produce(TOPIC, List.of(BrokerApi.KeyedValue.text("k", "forwarded")), LIMIT))

@@ -161,7 +161,8 @@ class DisasterRecoveryIT {
     site.commit("scratch", 4);
     site.send("PUT", "/queues/work", "{'topic':'orders','dead_letter_topic':'dead'}");
     for (String action : List.of("ack", "reject")) {
-      site.send("POST", "/queues/work/" + action, "{'receipts':['" + site.receive().at("/0/receipt").asString() + "']}");
+      site.send("POST", "/queues/work/" + action,
+          "{'receipts':['" + site.receive().at("/0/receipt").asString() + "']}");
     }
     Waiting.until("the dead record is settled", LIMIT,
         () -> site.api.get("/queues/work/positions").at("/positions/0").asLong() == 3);

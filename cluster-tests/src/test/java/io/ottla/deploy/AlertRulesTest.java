@@ -27,7 +27,8 @@ class AlertRulesTest {
   void expressionsNameMetricsThatThereAre() throws IOException {
     List<String> expressions = new ArrayList<>();
     AlertRules.all().forEach(rule -> expressions.add(rule.path("expr").asString()));
-    JsonDefaults.mapper().build().readTree(Files.readString(AlertRules.MONITORING.resolve("grafana/dashboards/ottla.json")))
+    JsonDefaults.mapper().build()
+        .readTree(Files.readString(AlertRules.MONITORING.resolve("grafana/dashboards/ottla.json")))
         .findValues("expr").forEach(expression -> expressions.add(expression.asString()));
     Set<String> named = new TreeSet<>();
     for (String expression : expressions) {

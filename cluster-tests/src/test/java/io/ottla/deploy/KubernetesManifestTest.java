@@ -319,7 +319,8 @@ class KubernetesManifestTest {
         """.formatted(storage, production ? ", storageClassName: ottla" : "").replace("ROLE", role)).getFirst();
     JsonNode spec = nodes.rendering().documents().stream()
         .filter(
-            one -> one.path("kind").asString().equals("StatefulSet") && one.at("/metadata/name").asString().equals(role))
+            one -> one.path("kind").asString().equals("StatefulSet")
+                && one.at("/metadata/name").asString().equals(role))
         .findFirst().orElseThrow().path("spec");
     released.properties().forEach(field -> assertThat(spec.path(field.getKey())).isEqualTo(field.getValue()));
   }

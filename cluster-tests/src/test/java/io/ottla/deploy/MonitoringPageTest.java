@@ -44,8 +44,9 @@ class MonitoringPageTest {
     for (JsonNode alert : AlertRules.all()) {
       JsonNode says = alert.path("annotations");
       table
-          .append("| `" + alert.path("alert").asString() + "` | " + alert.path("labels").path("severity").asString() + " | "
-              + says.path("summary").asString() + " | " + says.path("remedy").asString() + " |\n");
+          .append(
+              "| `" + alert.path("alert").asString() + "` | " + alert.path("labels").path("severity").asString() + " | "
+                  + says.path("summary").asString() + " | " + says.path("remedy").asString() + " |\n");
     }
     requireTable("docs/guides/monitoring.md", "alerts", table.toString());
   }

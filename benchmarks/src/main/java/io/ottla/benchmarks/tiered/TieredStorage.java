@@ -219,7 +219,8 @@ public final class TieredStorage {
 
   private void awaitUploads() throws IOException {
     try (HttpConnection connection = new HttpConnection(cluster.urls().getFirst())) {
-      String id = connection.request("GET", "/v3/clusters", "").json().path("data").path(0).path("cluster_id").asString();
+      String id =
+          connection.request("GET", "/v3/clusters", "").json().path("data").path(0).path("cluster_id").asString();
       connection.request("POST", "/v3/clusters/" + id + "/storage/sync", "");
     }
   }

@@ -12,7 +12,8 @@ record CircuitBreakersHealth(CircuitBreakerRegistry breakers) implements HealthI
   @Override
   public Health health() {
     Set<CircuitBreaker> all = breakers.getAllCircuitBreakers();
-    Health.Builder health = all.stream().anyMatch(one -> status(one).equals(Status.UP)) ? Health.up() : Health.unknown();
+    Health.Builder health =
+        all.stream().anyMatch(one -> status(one).equals(Status.UP)) ? Health.up() : Health.unknown();
     all.forEach(one -> health.withDetail(one.getName(), describe(one)));
     return health.build();
   }

@@ -32,7 +32,8 @@ public final class KeysCommand extends CommandGroup {
     }
     Table table = new Table("KEY", "USER", "CREATED", "EXPIRES", "DESCRIPTION");
     keys.forEach(key -> table.row(key.path("key_id").asString(), key.path("user_name").asString(),
-        key.path("created_at").asString(), key.path("expires_at").asString("never"), key.path("description").asString()));
+        key.path("created_at").asString(), key.path("expires_at").asString("never"),
+        key.path("description").asString()));
     table.printTo(console());
   }
 

@@ -72,6 +72,7 @@ record BucketTopic(JsonNode entry, List<JsonNode> partitions) implements Restore
   /** Returns why partitions have fewer records than the checkpoint lists as uploaded. */
   List<String> losses() {
     return partitions.stream().filter(one -> one.hasNonNull("loss"))
-        .map(one -> "partition " + name() + "-" + one.path("partition_id") + ": " + one.path("loss").asString()).toList();
+        .map(one -> "partition " + name() + "-" + one.path("partition_id") + ": " + one.path("loss").asString())
+        .toList();
   }
 }

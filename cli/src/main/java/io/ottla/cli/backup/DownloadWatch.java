@@ -91,7 +91,8 @@ final class DownloadWatch {
 
   private List<JsonNode> downloadingPartitions(String topic) {
     return client.get(client.cluster() + "/storage?topic=" + ClusterClient.segment(topic)).at("/topics/0/partitions")
-        .valueStream().filter(one -> List.of("DOWNLOADING", "NO_LEADER").contains(one.path("state").asString())).toList();
+        .valueStream().filter(one -> List.of("DOWNLOADING", "NO_LEADER").contains(one.path("state").asString()))
+        .toList();
   }
 
   /** Returns whether a partition is larger than ever, or has finished since the last check. */

@@ -115,7 +115,8 @@ final class RecordBackup {
 
   private static boolean isCompacted(JsonNode configs) {
     return configs.valueStream()
-        .anyMatch(one -> Restore.name(one).equals("cleanup.policy") && one.path("value").asString().contains("compact"));
+        .anyMatch(
+            one -> Restore.name(one).equals("cleanup.policy") && one.path("value").asString().contains("compact"));
   }
 
   /** Discards the copied records of a topic. */

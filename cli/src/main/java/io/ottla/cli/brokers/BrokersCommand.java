@@ -246,7 +246,8 @@ public final class BrokersCommand extends CommandGroup {
           .ifPresent(console::printErr);
       state.ifPresent(one -> one.path("blocked")
           .forEach(
-              blocked -> console.printErr(Partition.of(blocked) + " is blocked: " + blocked.path("reason").asString())));
+              blocked -> console
+                  .printErr(Partition.of(blocked) + " is blocked: " + blocked.path("reason").asString())));
     }
   }
 

@@ -173,7 +173,8 @@ public final class Maintenance {
   /** Returns a sentence if the broker is degraded, and one for each of its full log directories. */
   public static List<String> warnings(int broker, JsonNode degradedReason, JsonNode fullLogDirs) {
     return Stream.concat(
-        Stream.ofNullable(degradedReason.stringValue(null)).map(reason -> "broker " + broker + " is degraded: " + reason),
+        Stream.ofNullable(degradedReason.stringValue(null))
+            .map(reason -> "broker " + broker + " is degraded: " + reason),
         fullLogDirs.valueStream().map(path -> "broker " + broker + " has a full log directory: " + path.asString()))
         .toList();
   }

@@ -30,7 +30,8 @@ record BalancePlan(JsonNode json) {
   /** A recent change of the brokers only delays moves, so it is no problem if there are none. */
   boolean isBalanced() {
     return isIdle() && totalMoves() == 0
-        && json.path("obstacles").valueStream().allMatch(one -> one.path("reason").asString().equals("BROKERS_CHANGED"));
+        && json.path("obstacles").valueStream()
+            .allMatch(one -> one.path("reason").asString().equals("BROKERS_CHANGED"));
   }
 
   boolean expectsAutomaticMoves() {
@@ -97,6 +98,7 @@ record BalancePlan(JsonNode json) {
     if (!now.isNumber()) {
       return "-";
     }
-    return now.asString() + unit + (planned.isNumber() && !planned.equals(now) ? " -> " + planned.asString() + unit : "");
+    return now.asString() + unit
+        + (planned.isNumber() && !planned.equals(now) ? " -> " + planned.asString() + unit : "");
   }
 }

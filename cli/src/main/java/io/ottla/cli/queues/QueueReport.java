@@ -59,7 +59,8 @@ final class QueueReport {
 
   private static String backlog(JsonNode backlog) {
     return "partition " + backlog.path("partition").asString() + " is not read further, because "
-        + backlog.path("waiting").asString() + " records wait for the key of offset " + backlog.path("offset").asString();
+        + backlog.path("waiting").asString() + " records wait for the key of offset "
+        + backlog.path("offset").asString();
   }
 
   /** Reports the entries of a list that are blocked or have no owner, on standard error. */

@@ -167,8 +167,9 @@ public final class QuorumStatusCommand extends BaseCommand implements Callable<I
         String detail = report.path("detail").asString();
         if (!detail.isEmpty()) {
           console
-              .printErr("controller " + report.path("nodeId").asString() + " is " + report.path("state").asString() + ": "
-                  + detail);
+              .printErr(
+                  "controller " + report.path("nodeId").asString() + " is " + report.path("state").asString() + ": "
+                      + detail);
         }
       }
     }

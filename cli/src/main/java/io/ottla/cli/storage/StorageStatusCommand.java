@@ -85,8 +85,9 @@ final class StorageStatusCommand extends ClientCommand {
     List<JsonNode> remote = topics.valueStream().filter(one -> !isLocal(one)).toList();
     if (!remote.isEmpty()) {
       Table table = new Table("TOPIC", "MODE", "STATE", "LOCAL", "REMOTE", "UPLOAD LAG");
-      remote.forEach(one -> table.row(one.path("topic_name").asString(), word(one.path("mode")), word(one.path("state")),
-          size(one.path("local_bytes")), size(one.path("remote_bytes")), duration(one.path("upload_lag_ms"))));
+      remote
+          .forEach(one -> table.row(one.path("topic_name").asString(), word(one.path("mode")), word(one.path("state")),
+              size(one.path("local_bytes")), size(one.path("remote_bytes")), duration(one.path("upload_lag_ms"))));
       console().print("");
       table.printTo(console());
       remote.forEach(one -> printError("topic " + one.path("topic_name").asString(), one));

@@ -31,7 +31,8 @@ public final class TransactionsCommand extends CommandGroup {
   private static Table table(Iterable<JsonNode> transactions) {
     Table table = new Table("ID", "STATE", "AGE", "TIMEOUT", "PRODUCER", "EPOCH");
     for (JsonNode one : transactions) {
-      table.row(printable(one.path("transactional_id").asString()), one.path("state").asString(), age(one.path("age_ms")),
+      table.row(printable(one.path("transactional_id").asString()), one.path("state").asString(),
+          age(one.path("age_ms")),
           Durations.format(one.path("timeout_ms").asLong()), one.path("producer_id").asLong(),
           one.path("producer_epoch").asInt());
     }

@@ -159,7 +159,8 @@ final class RecordLineTest {
       json.writeName(field);
       json.writeRawValue(new String(bytes, StandardCharsets.UTF_8));
     } else {
-      json.writeStringProperty(field, kind == StoredAs.TEXT ? new String(bytes, StandardCharsets.UTF_8) : base64.asString());
+      json.writeStringProperty(field,
+          kind == StoredAs.TEXT ? new String(bytes, StandardCharsets.UTF_8) : base64.asString());
       json.writeStringProperty(field + "_encoding", kind.encoding());
     }
   }

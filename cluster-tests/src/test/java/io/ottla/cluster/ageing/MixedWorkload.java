@@ -214,7 +214,8 @@ final class MixedWorkload implements AutoCloseable {
 
   private String receive(String queue) {
     return Waiting.until("a record of the queue " + queue, LIMIT,
-        () -> send("POST", "/queues/" + queue + "/receive?timeout=5000", Map.of()).json().at("/0/receipt").stringValue(),
+        () -> send("POST", "/queues/" + queue + "/receive?timeout=5000", Map.of()).json().at("/0/receipt")
+            .stringValue(),
         () -> "");
   }
 

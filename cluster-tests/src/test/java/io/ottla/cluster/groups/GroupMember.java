@@ -72,7 +72,8 @@ final class GroupMember {
     Map<Integer, List<String>> records = new TreeMap<>();
     JsonNode all = reply.json();
     for (JsonNode one : all) {
-      records.computeIfAbsent(one.path("partition").intValue(), _ -> new ArrayList<>()).add(one.path("value").asString());
+      records.computeIfAbsent(one.path("partition").intValue(), _ -> new ArrayList<>())
+          .add(one.path("value").asString());
     }
     if (!records.isEmpty()) {
       history.delivered(name, records, asked, System.nanoTime());

@@ -304,7 +304,8 @@ class KafkaGroupsIT {
     assertThat(consumers.findValuesAsString("protocol")).containsExactly("KAFKA");
     assertThat(consumers.findValuesAsString("host")).containsExactly("127.0.0.1");
     assertThat(rest("GET", described + "/consumers/" + member + "/assignments", "").path("data")).hasSize(PARTITIONS);
-    assertThat(rest("GET", described + "/offsets", "").findValuesAsString("offset")).containsExactly("1", "1", "1", "1");
+    assertThat(rest("GET", described + "/offsets", "").findValuesAsString("offset")).containsExactly("1", "1", "1",
+        "1");
     JsonNode summary = rest("GET", described + "/lag-summary", "");
     assertThat(summary.path("total_lag").asInt()).isEqualTo(PARTITIONS);
     assertThat(summary.path("max_lag_consumer_id").asString()).isEqualTo(member);

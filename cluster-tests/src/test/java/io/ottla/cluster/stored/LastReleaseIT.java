@@ -151,7 +151,8 @@ class LastReleaseIT {
     }
   }
 
-  private static Reply post(ClusterHarness cluster, Node broker, String path, Object body, Map<String, String> headers) {
+  private static Reply post(ClusterHarness cluster, Node broker, String path, Object body,
+      Map<String, String> headers) {
     String url = broker.clientUrl() + path;
     return Http.answered(url, cluster.http().send("POST", url, body, headers, LIMIT));
   }

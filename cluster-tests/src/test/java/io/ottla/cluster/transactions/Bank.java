@@ -99,7 +99,8 @@ final class Bank implements AutoCloseable {
         send(anyBroker(random) + "/transactions?timeout=" + (fault == 0 ? 1 + random.nextInt(30) : 5_000), body,
             fault == 1 ? Duration.ofMillis(1 + random.nextInt(40)) : patience, headers);
     responses.merge(response.isReplay() ? "replayed"
-        : (response.body().path("error_code").asInt(response.status()) + " " + response.body().path("outcome").asString())
+        : (response.body().path("error_code").asInt(response.status()) + " "
+            + response.body().path("outcome").asString())
             .strip(),
         1, Integer::sum);
     assertThat(response.status()).as(response.toString()).isIn(0, 200, 409, 429, 503);

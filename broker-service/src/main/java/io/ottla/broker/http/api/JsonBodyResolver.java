@@ -33,7 +33,8 @@ public final class JsonBodyResolver implements HandlerMethodArgumentResolver {
   private static final Set<String> SHORT_PATH_TYPES = new TreeSet<>(
       Set.of(MediaTypes.JSON, MediaTypes.V2, "application/vnd.kafka.json.v2+json"));
   private static final ObjectMapper STRICT = ApiJson.mapper()
-      .enable(DeserializationFeature.USE_NULL_FOR_MISSING_REFERENCE_VALUES).disable(MapperFeature.ALLOW_COERCION_OF_SCALARS)
+      .enable(DeserializationFeature.USE_NULL_FOR_MISSING_REFERENCE_VALUES)
+      .disable(MapperFeature.ALLOW_COERCION_OF_SCALARS)
       .disable(DeserializationFeature.ACCEPT_FLOAT_AS_INT)
       .withCoercionConfig(LogicalType.Textual,
           text -> text.setCoercion(CoercionInputShape.Integer, CoercionAction.Fail)

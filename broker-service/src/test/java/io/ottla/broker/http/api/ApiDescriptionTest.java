@@ -187,7 +187,8 @@ class ApiDescriptionTest {
   @Test
   void aFieldOfTheWrongTypeIsNeverAnInternalError() throws Exception {
     for (Operation operation : ApiServer.document().operations()) {
-      if (operation.bodies().isEmpty() || operation.path().matches("/(mirrors|queues|subscriptions)/.*|.*/storage/.*")) {
+      if (operation.bodies().isEmpty()
+          || operation.path().matches("/(mirrors|queues|subscriptions)/.*|.*/storage/.*")) {
         continue; // the fake cluster does not implement these features, whose bodies are bound to records
       }
       Map.Entry<String, String> example = operation.bodies().getFirst();

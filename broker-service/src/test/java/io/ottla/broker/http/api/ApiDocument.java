@@ -65,7 +65,8 @@ public final class ApiDocument {
         if (parameter.path("in").asString().equals("path")) {
           url = url.replace("{" + name + "}", parameter.path("example").asString("?"));
         } else if (parameter.has("example")) {
-          query.append(query.isEmpty() ? '?' : '&').append(name).append('=').append(parameter.path("example").asString());
+          query.append(query.isEmpty() ? '?' : '&').append(name).append('=')
+              .append(parameter.path("example").asString());
         }
       }
       return url + query;

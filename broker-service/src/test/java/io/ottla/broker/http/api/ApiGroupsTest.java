@@ -12,7 +12,8 @@ import org.junit.jupiter.api.Test;
 class ApiGroupsTest {
   private static List<ApiDocument> groups() throws Exception {
     List<ApiDocument> groups = new ArrayList<>();
-    for (String url : JsonDefaults.mapper().build().readTree(ApiServer.get("/openapi/groups").body()).findValuesAsString("url")) {
+    for (String url : JsonDefaults.mapper().build().readTree(ApiServer.get("/openapi/groups").body())
+        .findValuesAsString("url")) {
       groups.add(new ApiDocument(ApiServer.get(url.substring("..".length())).body()));
     }
     return groups;

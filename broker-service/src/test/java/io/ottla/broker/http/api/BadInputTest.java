@@ -73,7 +73,8 @@ class BadInputTest {
   void malformedJsonIsRefusedWithWhatIsWrongInIt(String body, String cause) throws Exception {
     HttpResponse<String> response = ApiServer.post("/topics/orders", JSON, body);
     assertRefused(response, 400, 400, V2);
-    assertThat(JsonDefaults.mapper().build().readTree(response.body()).path("message").stringValue()).contains("at line 1")
+    assertThat(JsonDefaults.mapper().build().readTree(response.body()).path("message").stringValue())
+        .contains("at line 1")
         .contains(cause);
   }
 

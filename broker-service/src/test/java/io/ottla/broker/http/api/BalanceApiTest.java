@@ -86,6 +86,7 @@ class BalanceApiTest {
       assertThat(json(post("admin"), 409).path("message").asString()).isEqualTo("2 of 4 brokers are fenced.");
       assertThat(audit.of("changed")).isEmpty();
     }
-    assertThat(json(server.get("admin", BALANCE), 200).at("/obstacles/0/reason").asString()).isEqualTo("TOO_MANY_FENCED");
+    assertThat(json(server.get("admin", BALANCE), 200).at("/obstacles/0/reason").asString())
+        .isEqualTo("TOO_MANY_FENCED");
   }
 }

@@ -272,7 +272,8 @@ class QueueMessagesApiTest {
   void aRecordThatTheFormatCannotRepresentDoesNotBlockTheQueue() throws Exception {
     cluster.log.add(new Record(0, FakeCluster.ARRIVAL, null, new byte[] {-1}, List.of()));
     JsonNode record = receive("format=json").get(0);
-    assertThat(record.path("value").asString() + " " + record.path("value_encoding").asString()).isEqualTo("/w== base64");
+    assertThat(record.path("value").asString() + " " + record.path("value_encoding").asString())
+        .isEqualTo("/w== base64");
   }
 
   @ParameterizedTest

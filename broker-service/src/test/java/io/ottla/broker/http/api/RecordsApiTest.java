@@ -129,7 +129,8 @@ class RecordsApiTest {
       store(null, "\"" + i + "x".repeat(3_000) + "\"");
     }
 
-    assertThat(JsonDefaults.mapper().build().readTree(ApiServer.get(PATH + "?offset=0", JSON).body()).findValuesAsString("value"))
+    assertThat(JsonDefaults.mapper().build().readTree(ApiServer.get(PATH + "?offset=0", JSON).body())
+        .findValuesAsString("value"))
         .isEqualTo(IntStream.range(0, 300).mapToObj(i -> i + "x".repeat(3_000)).toList());
   }
 

@@ -138,7 +138,8 @@ class StorageApiTest {
 
   @Test
   void aBrokerThatCannotFenceTheSourceDoesNotAdoptIt() throws Exception {
-    assertThat(post("admin", "/sources/lost/adopt?force=true", 400).path("message").asString()).contains("has no bucket");
+    assertThat(post("admin", "/sources/lost/adopt?force=true", 400).path("message").asString())
+        .contains("has no bucket");
     assertThat(server.cluster.changes).isEmpty();
   }
 

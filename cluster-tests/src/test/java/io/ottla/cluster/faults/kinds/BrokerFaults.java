@@ -148,7 +148,8 @@ final class BrokerFaults {
 
   /** Returns whether no obstacle has kept the controller from planning a move. */
   private static boolean isComplete(JsonNode plan) {
-    return plan.path("obstacles").valueStream().allMatch(one -> one.path("reason").asString().equals("BROKERS_CHANGED"));
+    return plan.path("obstacles").valueStream()
+        .allMatch(one -> one.path("reason").asString().equals("BROKERS_CHANGED"));
   }
 
   /** Returns the number of replicas by broker id, from the topics' descriptions and not from the planner. */

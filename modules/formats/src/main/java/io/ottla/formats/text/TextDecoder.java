@@ -59,7 +59,8 @@ public record TextDecoder(Charset charset, int markLength) {
     if (!decoder.isPlain() || ByteScan.zero(head, 0, firstCharacter) == firstCharacter)
       return decoder;
     try (IOContext context = new IOContext(StreamReadConstraints.defaults(), StreamWriteConstraints.defaults(),
-        ErrorReportConfiguration.defaults(), new BufferRecycler(), ContentReference.unknown(), false, JsonEncoding.UTF8)) {
+        ErrorReportConfiguration.defaults(), new BufferRecycler(), ContentReference.unknown(), false,
+        JsonEncoding.UTF8)) {
       String name = new ByteSourceJsonBootstrapper(context, head, 0, head.length).detectEncoding().getJavaName();
       return new TextDecoder(Charset.forName(name), 0);
     } catch (JacksonException e) {

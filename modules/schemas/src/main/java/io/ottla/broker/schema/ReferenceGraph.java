@@ -36,7 +36,8 @@ final class ReferenceGraph {
       case "if" -> List.of(argument, from.path("then"), from.path("else")).forEach(to -> link(from, to));
       case "$dynamicAnchor", "$recursiveAnchor" -> link(anchor(argument), from);
       case "$ref", "$dynamicRef", "$recursiveRef" -> unresolved
-          .add(new Reference(keyword, from, argument.stringValue(), new RefValidator(location, argument, parent, context)));
+          .add(new Reference(keyword, from, argument.stringValue(),
+              new RefValidator(location, argument, parent, context)));
       default -> {
         // The other keywords apply their subschemas to parts of the value.
       }

@@ -233,8 +233,9 @@ class RecordFilterTest {
       }
       return array;
     }
-    JsonNode scalar = List.<JsonNode>of(nodes.stringNode(text(random, alphabet, 6)), nodes.numberNode(random.nextLong()),
-        nodes.booleanNode(random.nextBoolean()), nodes.nullNode()).get(kind);
+    JsonNode scalar =
+        List.<JsonNode>of(nodes.stringNode(text(random, alphabet, 6)), nodes.numberNode(random.nextLong()),
+            nodes.booleanNode(random.nextBoolean()), nodes.nullNode()).get(kind);
     scalars.put(path, scalar);
     return scalar;
   }

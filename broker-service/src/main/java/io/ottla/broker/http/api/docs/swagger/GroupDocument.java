@@ -32,7 +32,8 @@ final class GroupDocument {
   private GroupDocument(JsonNode complete) {
     this.complete = complete;
     complete.path("paths").forEachEntry((path, item) -> item.forEachEntry(
-        (method, operation) -> routes.put(operation.path("operationId").asString(), new Route(path, method, operation))));
+        (method, operation) -> routes.put(operation.path("operationId").asString(),
+            new Route(path, method, operation))));
   }
 
   static JsonNode of(ApiGroup group, JsonNode complete) {

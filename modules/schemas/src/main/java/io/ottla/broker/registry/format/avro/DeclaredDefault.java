@@ -32,7 +32,7 @@ final class DeclaredDefault {
         yield array;
       }
       case NUMBER ->
-        value.isIntegralNumber() ? NODES.numberNode(value.bigIntegerValue()) : NODES.numberNode(value.doubleValue());
+          value.isIntegralNumber() ? NODES.numberNode(value.bigIntegerValue()) : NODES.numberNode(value.doubleValue());
       case STRING -> NODES.stringNode(value.textValue());
       case BOOLEAN -> NODES.booleanNode(value.booleanValue());
       default -> NODES.nullNode();

@@ -41,11 +41,12 @@ final class JsonTape {
   /** Each level of a value may be inside the object that selects the branch of a union. */
   private static final int MAX_DEPTH = 2 * PayloadReader.MAX_DEPTH + 1;
   /** The tape has its own limits. Without a symbol table, no name outlives its value. */
-  private static final JsonFactory PARSERS = JsonDefaults.factory().disable(JsonFactory.Feature.CANONICALIZE_PROPERTY_NAMES)
-      .streamReadConstraints(JsonDefaults.readLimits().maxNestingDepth(Integer.MAX_VALUE)
-          .maxNumberLength(Integer.MAX_VALUE).maxNameLength(Integer.MAX_VALUE).maxStringLength(Integer.MAX_VALUE)
-          .build())
-      .build();
+  private static final JsonFactory PARSERS =
+      JsonDefaults.factory().disable(JsonFactory.Feature.CANONICALIZE_PROPERTY_NAMES)
+          .streamReadConstraints(JsonDefaults.readLimits().maxNestingDepth(Integer.MAX_VALUE)
+              .maxNumberLength(Integer.MAX_VALUE).maxNameLength(Integer.MAX_VALUE).maxStringLength(Integer.MAX_VALUE)
+              .build())
+          .build();
 
   final byte[] bytes;
   private final int start;
@@ -70,7 +71,8 @@ final class JsonTape {
     }
     budget.allocate(to - from);
     // In ISO 8859-1, each character is one byte, so the parser's lengths and offsets apply to the bytes.
-    try (JsonParser parser = PARSERS.createParser(ObjectReadContext.empty(), new String(bytes, from, to - from, ISO_8859_1))) {
+    try (JsonParser parser =
+        PARSERS.createParser(ObjectReadContext.empty(), new String(bytes, from, to - from, ISO_8859_1))) {
       addToken(parser, parser.nextToken(), 0);
       if (parser.nextToken() != null) {
         throw syntaxError(parser.currentTokenLocation().getCharOffset());
@@ -212,7 +214,8 @@ final class JsonTape {
     if (isSimple(token) || kind(token) != STRING) {
       return new String(bytes, from(token), length, UTF_8);
     }
-    try (JsonParser quoted = PARSERS.createParser(ObjectReadContext.empty(), new String(bytes, from(token) - 1, length + 2, UTF_8))) {
+    try (JsonParser quoted =
+        PARSERS.createParser(ObjectReadContext.empty(), new String(bytes, from(token) - 1, length + 2, UTF_8))) {
       return quoted.nextStringValue();
     }
   }

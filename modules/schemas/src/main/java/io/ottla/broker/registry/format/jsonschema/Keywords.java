@@ -292,7 +292,8 @@ final class Keywords {
     }
     SortedMap<String, Subschema> schemas = new TreeMap<>();
     Documents.Position object = documents.child(position, keyword);
-    object.node().propertyNames().forEach(name -> schemas.put(name, translator.subschema(documents.child(object, name))));
+    object.node().propertyNames()
+        .forEach(name -> schemas.put(name, translator.subschema(documents.child(object, name))));
     return schemas;
   }
 

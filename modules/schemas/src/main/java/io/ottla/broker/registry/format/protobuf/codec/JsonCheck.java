@@ -29,8 +29,9 @@ import tools.jackson.core.json.JsonFactory;
  */
 final class JsonCheck {
   /** Jackson's shared table of names would retain the keys of maps, which clients choose. */
-  private static final JsonFactory JSON = JsonDefaults.factory().disable(JsonFactory.Feature.CANONICALIZE_PROPERTY_NAMES)
-      .streamReadConstraints(JsonDefaults.readLimits().maxNameLength(Integer.MAX_VALUE).build()).build();
+  private static final JsonFactory JSON =
+      JsonDefaults.factory().disable(JsonFactory.Feature.CANONICALIZE_PROPERTY_NAMES)
+          .streamReadConstraints(JsonDefaults.readLimits().maxNameLength(Integer.MAX_VALUE).build()).build();
   /** The copies of the text and of its strings, with up to two bytes per character. */
   private static final int BYTES_PER_JSON_BYTE = 10;
   /** A node of Gson's tree, and the value in the message. */
