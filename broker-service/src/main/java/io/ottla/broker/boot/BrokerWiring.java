@@ -34,6 +34,7 @@ import io.ottla.common.random.SecureRandomSource;
 import io.ottla.common.stream.StreamLoop;
 import io.ottla.common.time.MonotonicClock;
 import io.ottla.common.wire.replica.ForwardedMessages.ForwardReadRequest;
+import java.util.Objects;
 import org.slf4j.LoggerFactory;
 import org.springframework.beans.factory.InitializingBean;
 import org.springframework.beans.factory.ObjectProvider;
@@ -150,7 +151,7 @@ public class BrokerWiring {
     return new BrokerLifecycle(node,
         new BrokerNode.Ports(transactions, embedded, holds, remote.getIfAvailable(() -> RemoteRecords.NONE),
             bucket.getIfAvailable()),
-        clients.getFilter(), records);
+        Objects.requireNonNull(clients.getFilter()), records);
   }
 
   /**

@@ -7,7 +7,7 @@ import org.springframework.boot.health.contributor.Health;
 import org.springframework.boot.health.contributor.HealthIndicator;
 import org.springframework.boot.health.contributor.Status;
 
-/** The health component of the circuit breakers. It is never down, because the cluster tolerates a controller's loss. */
+/** The health of the circuit breakers. It is never down, because the cluster tolerates the loss of a controller. */
 record CircuitBreakersHealth(CircuitBreakerRegistry breakers) implements HealthIndicator {
   @Override
   public Health health() {

@@ -55,7 +55,7 @@ final class JsonValues implements RecordSource {
     }
   }
 
-  /** Returns whether the text ends within a value. Jackson has no type of exception that covers an end after a comma. */
+  /** Returns whether the text ends within a value. For an end after a comma, Jackson throws no specific type. */
   static boolean isIncomplete(JacksonException e) {
     return ("" + e.getOriginalMessage()).startsWith("Unexpected end-of-input");
   }

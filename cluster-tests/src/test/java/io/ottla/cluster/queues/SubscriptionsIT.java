@@ -19,7 +19,6 @@ import io.ottla.cluster.kit.Waiting;
 import io.ottla.formats.json.JsonDefaults;
 import java.io.IOException;
 import java.io.OutputStream;
-import java.io.UncheckedIOException;
 import java.net.URI;
 import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
@@ -413,13 +412,8 @@ class SubscriptionsIT {
 
   /** Sends JSON that is written with single quotes. */
   private JsonNode call(int status, String method, String path, String json) {
-    try {
-      return JsonDefaults.mapper().build().readTree(
-          send(status, method, path, json.replace('\'', '"').getBytes(UTF_8), "Content-Type", "application/json")
-              .body());
-    } catch (IOException e) {
-      throw new UncheckedIOException(e);
-    }
+    return JsonDefaults.mapper().build().readTree(
+        send(status, method, path, json.replace('\'', '"').getBytes(UTF_8), "Content-Type", "application/json").body());
   }
 
   private HttpResponse<String> send(int status, String method, String path, byte[] body, String... headers) {

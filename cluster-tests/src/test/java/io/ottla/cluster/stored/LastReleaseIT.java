@@ -138,7 +138,8 @@ class LastReleaseIT {
           assertThat(retry.json()).isEqualTo(first.json());
         });
       }
-      Map<String, Object> schema = Map.of("schema", "{\"type\":\"enum\",\"name\":\"A\",\"doc\":\"é😀\",\"symbols\":[]}",
+      Map<String, Object> schema = Map.of("schema",
+          "{\"type\":\"enum\",\"name\":\"A\",\"doc\":\"é😀\",\"symbols\":[]}",
           "metadata", Map.of("properties", value));
       assertThat(cluster.brokers().stream()
           .map(broker -> post(cluster, broker, "/subjects/of-" + broker.id() + "/versions", schema, Map.of()).json()

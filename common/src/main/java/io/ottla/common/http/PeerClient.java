@@ -183,7 +183,8 @@ public final class PeerClient implements AutoCloseable {
           stream.close();
           return Mono.error(otherQuorum());
         }).contextWrite(PeerClient::ignoreLateFailures)
-        .onErrorMap(error -> !(error instanceof PeerException), error -> failure(error, sendState)).toFuture();
+        .onErrorMap(error -> !(error instanceof PeerException), error -> failure(error, sendState))
+        .as(PeerClient::future);
   }
 
   /** Drains a rejected or unsigned response, which no caller reads, so that its connection returns to the pool. */
@@ -220,7 +221,13 @@ public final class PeerClient implements AutoCloseable {
     }, PeerResponse::status, sendState::refused)).doOnNext(_ -> respondedNanos = System.nanoTime());
     return (encrypted ? outliving(exchange, timeout, sendState) : exchange).timeout(timeout)
         .contextWrite(PeerClient::ignoreLateFailures)
-        .onErrorMap(error -> !(error instanceof PeerException), error -> failure(error, sendState)).toFuture();
+        .onErrorMap(error -> !(error instanceof PeerException), error -> failure(error, sendState))
+        .as(PeerClient::future);
+  }
+
+  @SuppressWarnings("NullAway") // only an empty Mono completes with null
+  static <T> CompletableFuture<T> future(Mono<T> neverEmpty) {
+    return neverEmpty.toFuture();
   }
 
   private Mono<PeerResponse> verified(Optional<Signature> signature, PeerResponse reply, HttpHeaders headers) {
@@ -252,7 +259,8 @@ public final class PeerClient implements AutoCloseable {
   private static <T> Mono<T> outliving(Mono<T> exchange, Duration timeout, SendState sendState) {
     return Mono.defer(() -> {
       CompletableFuture<T> reply =
-          exchange.timeout(timeout.plus(LATE_TIMEOUT)).contextWrite(PeerClient::ignoreLateFailures).toFuture();
+          exchange.timeout(timeout.plus(LATE_TIMEOUT)).contextWrite(PeerClient::ignoreLateFailures)
+              .as(PeerClient::future);
       return Mono.fromFuture(reply, true).doOnCancel(sendState::cancel);
     });
   }

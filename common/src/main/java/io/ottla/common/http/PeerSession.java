@@ -103,7 +103,8 @@ final class PeerSession {
       boolean tls = credentials.tls() != null;
       long retryNanos = tls ? TLS_HANDSHAKE_RETRY_NANOS : HANDSHAKE_RETRY_NANOS;
       if (handshake == null || handshake.isDone() || System.nanoTime() - state.sinceNanos > retryNanos) {
-        handshake = begin().timeout(tls ? TLS_LIMIT : LIMIT).contextWrite(PeerClient::ignoreLateFailures).toFuture();
+        handshake = begin().timeout(tls ? TLS_LIMIT : LIMIT).contextWrite(PeerClient::ignoreLateFailures)
+            .as(PeerClient::future);
         state.handshake = handshake;
         state.sinceNanos = System.nanoTime();
         handshake.thenAccept(state::set);

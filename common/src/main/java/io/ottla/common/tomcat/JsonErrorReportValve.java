@@ -2,6 +2,7 @@ package io.ottla.common.tomcat;
 
 import java.io.IOException;
 import java.io.Writer;
+import java.nio.charset.StandardCharsets;
 import java.util.Objects;
 import java.util.function.IntFunction;
 import java.util.function.UnaryOperator;
@@ -58,7 +59,7 @@ public final class JsonErrorReportValve extends ErrorReportValve {
       response.setHeader("X-Content-Type-Options", "nosniff");
       response.setHeader("Cache-Control", "no-store");
       response.setContentType(mediaTypeOfPath.apply(Objects.requireNonNullElse(request.getRequestURI(), "")));
-      response.setCharacterEncoding("UTF-8");
+      response.setCharacterEncoding(StandardCharsets.UTF_8);
       Writer writer = response.getReporter();
       if (writer != null) {
         writer.write(bodyOfStatus.apply(response.getStatus()));

@@ -19,6 +19,7 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -128,11 +129,11 @@ class CertificateRenewalTest {
         certificate("root", "root", 2030, 2040));
     start(String.join("", order.chars().mapToObj(at -> chain.get(at - '0').strip()).toList()));
     SslStoreBundle stores = bundles.getBundle("web").getStores();
-    KeyStore keys = stores.getKeyStore();
+    KeyStore keys = Objects.requireNonNull(stores.getKeyStore());
     assertThat(Arrays.stream(keys.getCertificateChain(keys.aliases().nextElement()))
         .map(one -> ((X509Certificate) one).getSubjectX500Principal().getName()))
         .containsExactly("CN=leaf", "CN=ca", "CN=root");
-    assertThat(stores.getTrustStore().size()).isEqualTo(order.length());
+    assertThat(Objects.requireNonNull(stores.getTrustStore()).size()).isEqualTo(order.length());
   }
 
   @Test

@@ -23,6 +23,7 @@ import io.ottla.common.http.RecoveryFence;
 import io.ottla.common.time.MonotonicClock;
 import io.ottla.common.wire.broker.AllocateProducerIdsRequest;
 import java.util.List;
+import java.util.Objects;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -117,6 +118,6 @@ class ControllerResilienceTest {
   }
 
   private static Health health(ApplicationContext context, String name) {
-    return context.getBean(name + "HealthIndicator", HealthIndicator.class).health();
+    return Objects.requireNonNull(context.getBean(name + "HealthIndicator", HealthIndicator.class).health());
   }
 }

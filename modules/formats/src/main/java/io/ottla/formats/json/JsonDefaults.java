@@ -44,7 +44,7 @@ public final class JsonDefaults {
 
   /**
    * The mapper writes properties in declaration order and enums by name, and rejects unknown properties. A missing or
-   * null primitive is zero. The mapper ignores what follows a value, so that it can read one from the middle of a stream.
+   * null primitive is zero. The mapper ignores what follows a value, so that it can read from within a stream.
    */
   public static JsonMapper.Builder mapper(JsonFactory factory) {
     return JsonMapper.builder(factory).disable(MapperFeature.SORT_PROPERTIES_ALPHABETICALLY)

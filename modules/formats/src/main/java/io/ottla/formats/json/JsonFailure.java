@@ -11,8 +11,8 @@ public final class JsonFailure {
 
   /** Returns the stream's own exception if the stream has failed, and otherwise one that describes the bad JSON. */
   public static IOException checked(JacksonException failure) {
-    return failure instanceof JacksonIOException stream
-        ? stream.getCause()
+    return failure instanceof JacksonIOException && failure.getCause() instanceof IOException cause
+        ? cause
         : new IOException(failure.getMessage(), failure);
   }
 }

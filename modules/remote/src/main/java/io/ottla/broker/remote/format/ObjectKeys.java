@@ -1,11 +1,12 @@
 package io.ottla.broker.remote.format;
 
+import com.google.re2j.Matcher;
+import com.google.re2j.Pattern;
 import io.ottla.common.id.TopicIdPartition;
 import java.util.Comparator;
 import java.util.Locale;
+import java.util.Objects;
 import java.util.UUID;
-import com.google.re2j.Matcher;
-import com.google.re2j.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -112,23 +113,28 @@ public final class ObjectKeys {
   /** Returns the parts of a key, or null if this class cannot have created the key. */
   public static @Nullable Name parse(String key) {
     Matcher path = KEY.matcher(key);
-    if (!path.matches() || path.group(1).equals(".") || path.group(1).equals("..")) {
+    if (!path.matches() || group(path, 1).equals(".") || group(path, 1).equals("..")) {
       return null;
     }
-    Matcher data = DATA.matcher(path.group(5));
+    Matcher data = DATA.matcher(group(path, 5));
     if (data.matches()) {
-      return name(path, data.group(4), data.group(2), data.group(1), data.group(3));
+      return name(path, group(data, 4), group(data, 2), group(data, 1), group(data, 3));
     }
-    Matcher json = JSON.matcher(path.group(5));
-    return json.matches() ? name(path, json.group(1), json.group(2), json.group(3), json.group(4)) : null;
+    Matcher json = JSON.matcher(group(path, 5));
+    return json.matches() ? name(path, group(json, 1), group(json, 2), group(json, 3), group(json, 4)) : null;
+  }
+
+  /** Returns a group that is part of every match. */
+  private static String group(Matcher matcher, int number) {
+    return Objects.requireNonNull(matcher.group(number));
   }
 
   private static @Nullable Name name(Matcher path, String type, String epoch, String number, String generation) {
     if (Long.parseLong(epoch) > Integer.MAX_VALUE) {
       return null;
     }
-    return new Name(path.group(), path.group(1),
-        new TopicIdPartition(UUID.fromString(path.group(2)), Integer.parseInt(path.group(3))), path.group(4) != null,
+    return new Name(path.group(), group(path, 1),
+        new TopicIdPartition(UUID.fromString(group(path, 2)), Integer.parseInt(group(path, 3))), path.group(4) != null,
         Type.valueOf(type.toUpperCase(Locale.ROOT)), Integer.parseInt(epoch), Long.parseLong(number),
         Long.parseLong(generation));
   }
