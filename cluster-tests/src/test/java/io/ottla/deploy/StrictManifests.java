@@ -8,6 +8,7 @@ import io.fabric8.kubernetes.api.model.ServiceAccount;
 import io.fabric8.kubernetes.api.model.apps.StatefulSet;
 import io.fabric8.kubernetes.api.model.networking.v1.NetworkPolicy;
 import io.fabric8.kubernetes.api.model.policy.v1.PodDisruptionBudget;
+import io.ottla.formats.json.JsonFailure;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -56,13 +57,17 @@ final class StrictManifests {
   /** All objects of a YAML text; fails at the first unknown kind or field. */
   static List<HasMetadata> read(String yaml) throws IOException {
     List<HasMetadata> objects = new ArrayList<>();
-    for (JsonNode document : documents(yaml)) {
-      String kind = document.path("apiVersion").asString() + "/" + document.path("kind").asString();
-      Class<? extends HasMetadata> type = KINDS.get(kind);
-      if (type == null) {
-        throw new IOException("unknown kind " + kind);
+    try {
+      for (JsonNode document : documents(yaml)) {
+        String kind = document.path("apiVersion").asString() + "/" + document.path("kind").asString();
+        Class<? extends HasMetadata> type = KINDS.get(kind);
+        if (type == null) {
+          throw new IOException("unknown kind " + kind);
+        }
+        objects.add(YAML.treeToValue(document, type));
       }
-      objects.add(YAML.treeToValue(document, type));
+    } catch (JacksonException e) {
+      throw JsonFailure.checked(e);
     }
     return objects;
   }
@@ -80,8 +85,8 @@ final class StrictManifests {
     for (Path file : manifests(folder)) {
       try {
         objects.addAll(read(Files.readString(file)));
-      } catch (JacksonException e) {
-        throw new IOException(file + ": " + e.getOriginalMessage(), e);
+      } catch (IOException e) {
+        throw new IOException(file + ": " + e.getMessage(), e);
       }
     }
     return objects;

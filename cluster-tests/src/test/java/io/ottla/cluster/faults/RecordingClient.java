@@ -88,7 +88,7 @@ public final class RecordingClient {
     if (result instanceof Result.Responded(Reply reply) && reply.status() == 200) {
       JsonNode json = reply.json();
       history.add(new Event.End(process, broker.id(), topic, partition, start, end, Outcome.OK,
-          json.path("beginning_offset").longValue(), json.path("end_offset").longValue(), ""));
+          json.path("beginning_offset").asLong(), json.path("end_offset").asLong(), ""));
     } else {
       WriteOutcome.Unacknowledged failure = BrokerApi.failure(result);
       history.add(new Event.End(process, broker.id(), topic, partition, start, end, outcome(failure), Event.NOWHERE,

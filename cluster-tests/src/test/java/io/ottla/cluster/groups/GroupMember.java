@@ -72,7 +72,7 @@ final class GroupMember {
     Map<Integer, List<String>> records = new TreeMap<>();
     JsonNode all = reply.json();
     for (JsonNode one : all) {
-      records.computeIfAbsent(one.path("partition").intValue(), _ -> new ArrayList<>())
+      records.computeIfAbsent(one.path("partition").asInt(), _ -> new ArrayList<>())
           .add(one.path("value").asString());
     }
     if (!records.isEmpty()) {
@@ -96,7 +96,7 @@ final class GroupMember {
     }
     Map<Integer, Long> offsets = new TreeMap<>();
     reply.json().path("offsets")
-        .forEach(one -> offsets.put(one.path("partition").intValue(), one.path("offset").longValue()));
+        .forEach(one -> offsets.put(one.path("partition").asInt(), one.path("offset").asLong()));
     return offsets;
   }
 

@@ -137,12 +137,12 @@ public final class BrokerApi {
       List<Integer> replicas = new ArrayList<>();
       List<Integer> inSync = new ArrayList<>();
       for (JsonNode replica : one.path("replicas")) {
-        replicas.add(replica.path("broker").intValue());
-        if (replica.path("in_sync").booleanValue()) {
-          inSync.add(replica.path("broker").intValue());
+        replicas.add(replica.path("broker").asInt());
+        if (replica.path("in_sync").asBoolean()) {
+          inSync.add(replica.path("broker").asInt());
         }
       }
-      partitions.add(new TopicView.Partition(one.path("partition").intValue(), one.path("leader").intValue(), replicas,
+      partitions.add(new TopicView.Partition(one.path("partition").asInt(), one.path("leader").asInt(), replicas,
           inSync));
     }
     return new TopicView(json.path("name").asString(), partitions);
@@ -170,8 +170,8 @@ public final class BrokerApi {
   private static WriteOutcome outcome(JsonNode entry) {
     JsonNode code = entry.path("error_code");
     return code.isNull() && entry.path("offset").isIntegralNumber()
-        ? new WriteOutcome.Acknowledged(entry.path("partition").intValue(), entry.path("offset").longValue())
-        : failure(code.intValue(), entry.toString());
+        ? new WriteOutcome.Acknowledged(entry.path("partition").asInt(), entry.path("offset").asLong())
+        : failure(code.asInt(), entry.toString());
   }
 
   private static String quoted(String text) {
@@ -186,7 +186,7 @@ public final class BrokerApi {
   /** Returns the offset that the partition's next record will get, as consumers see it. */
   public long endOffset(String topic, int partition) {
     return Http.answered(base + " " + topic + "-" + partition, offsets(topic, partition, STATUS_LIMIT)).json()
-        .path("end_offset").longValue();
+        .path("end_offset").asLong();
   }
 
   /** Reads every partition from its start offset to its current end offset. */
@@ -231,8 +231,8 @@ public final class BrokerApi {
   /** Parses the response to a successful read. */
   public static Page page(Reply reply) {
     List<StoredRecord> records = new ArrayList<>();
-    reply.json().forEach(one -> records.add(new StoredRecord(one.path("partition").intValue(),
-        one.path("offset").longValue(), one.path("key").asString(), one.path("value").toString())));
+    reply.json().forEach(one -> records.add(new StoredRecord(one.path("partition").asInt(),
+        one.path("offset").asLong(), one.path("key").asString(), one.path("value").toString())));
     return new Page(records, reply.headers().firstValueAsLong("Next-Offset").orElseThrow());
   }
 }
