@@ -30,13 +30,21 @@ public final class ManagementFilter implements Filter {
       reject(response, HttpServletResponse.SC_FORBIDDEN, rejection.get());
       return;
     }
-    try {
-      request.getParameterMap();
-    } catch (IllegalStateException e) {
+    // For a POST, Tomcat would also read a form body into memory. No endpoint accepts that method.
+    if (!((HttpServletRequest) request).getMethod().equals("POST") && hasInvalidQuery(request)) {
       reject(response, HttpServletResponse.SC_BAD_REQUEST, "The query string is invalid.");
       return;
     }
     chain.doFilter(request, response);
+  }
+
+  private static boolean hasInvalidQuery(ServletRequest request) {
+    try {
+      request.getParameterMap();
+      return false;
+    } catch (IllegalStateException e) {
+      return true;
+    }
   }
 
   private static void reject(ServletResponse response, int status, String message) throws IOException {

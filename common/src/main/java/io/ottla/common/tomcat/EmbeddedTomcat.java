@@ -24,8 +24,7 @@ public final class EmbeddedTomcat {
     tomcat.setBaseDir(Files.createTempDirectory("ottla-internal").toString());
     NioEndpoint endpoint = optionalTls ? new PlainOrTlsEndpoint() : new NioEndpoint();
     // With pooled buffers, bytes that are written to a closing connection could be sent on the next connection.
-    // PlainOrTlsEndpoint needs one slot, through which it passes each new channel.
-    endpoint.getSocketProperties().setBufferPool(optionalTls ? 1 : 0);
+    endpoint.getSocketProperties().setBufferPool(0);
     AnyHostProtocol http = new AnyHostProtocol(endpoint);
     http.setMaxKeepAliveRequests(-1);
     http.setKeepAliveTimeout(300_000);

@@ -3,12 +3,10 @@ package io.ottla.common.tomcat;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.channels.SelectionKey;
-import java.nio.channels.SocketChannel;
 import org.apache.tomcat.util.net.NioChannel;
 import org.apache.tomcat.util.net.NioEndpoint;
 import org.apache.tomcat.util.net.SecureNioChannel;
 import org.apache.tomcat.util.net.SocketBufferHandler;
-import org.apache.tomcat.util.net.SocketProperties;
 
 /**
  * Serves TLS and plain HTTP on one port, so that a running cluster can enable TLS. The first byte of a connection
@@ -17,16 +15,9 @@ import org.apache.tomcat.util.net.SocketProperties;
 final class PlainOrTlsEndpoint extends NioEndpoint {
   private static final int TLS_HANDSHAKE = 22;
 
-  /** Puts a TLS-or-plaintext channel into Tomcat's pool, because Tomcat creates its own only if the pool is empty. */
   @Override
-  protected boolean setSocketOptions(SocketChannel socket) {
-    SocketProperties properties = getSocketProperties();
-    NioChannel next = new Channel(new SocketBufferHandler(properties.getAppReadBufSize(),
-        properties.getAppWriteBufSize(), properties.getDirectBuffer()), this);
-    while (!getNioChannels().push(next)) {
-      getNioChannels().pop(); // Discard a channel that a closed connection returned to the pool.
-    }
-    return super.setSocketOptions(socket);
+  protected NioChannel createChannel(SocketBufferHandler buffers) {
+    return new Channel(buffers, this);
   }
 
   private static final class Channel extends SecureNioChannel {

@@ -87,6 +87,13 @@ public final class ErrorAdvice {
 
   @ExceptionHandler
   void unexpected(Exception failure, HttpServletRequest request, HttpServletResponse response) throws IOException {
+    // Jackson and Spring both wrap a failure to write a JSON response.
+    for (Throwable cause = failure; cause != null; cause = cause.getCause()) {
+      if (cause instanceof AsyncRequestNotUsableException disconnected) {
+        gone(disconnected);
+        return;
+      }
+    }
     if (failure instanceof ErrorResponse known && known.getStatusCode().is4xxClientError()) {
       int status = known.getStatusCode().value();
       ErrorResponseWriter.write(request, response, new HttpError(status, status),

@@ -2,7 +2,6 @@ package io.ottla.formats.json;
 
 import java.io.IOException;
 import tools.jackson.core.JacksonException;
-import tools.jackson.core.exc.JacksonIOException;
 
 /** Jackson's exceptions are unchecked. A codec converts them, so that the compiler makes its callers handle them. */
 public final class JsonFailure {
@@ -11,7 +10,7 @@ public final class JsonFailure {
 
   /** Returns the stream's own exception if the stream has failed, and otherwise one that describes the bad JSON. */
   public static IOException checked(JacksonException failure) {
-    return failure instanceof JacksonIOException && failure.getCause() instanceof IOException cause
+    return failure.getCause() instanceof IOException cause
         ? cause
         : new IOException(failure.getMessage(), failure);
   }
