@@ -232,7 +232,7 @@ public final class BrokerApi {
   public static Page page(Reply reply) {
     List<StoredRecord> records = new ArrayList<>();
     reply.json().forEach(one -> records.add(new StoredRecord(one.path("partition").asInt(),
-        one.path("offset").asLong(), one.path("key").asString(), one.path("value").toString())));
+        one.path("offset").asLong(), one.path("key").asString(""), one.path("value").toString())));
     return new Page(records, reply.headers().firstValueAsLong("Next-Offset").orElseThrow());
   }
 }

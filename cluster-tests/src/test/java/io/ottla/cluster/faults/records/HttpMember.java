@@ -70,7 +70,7 @@ final class HttpMember implements RecordedGroup.Member {
     Map<Integer, List<Event.Seen>> polled = new TreeMap<>();
     for (JsonNode record : reply.json()) {
       polled.computeIfAbsent(record.path("partition").asInt(), _ -> new ArrayList<>()).add(new Event.Seen(
-          record.path("offset").asLong(), record.path("key").asString(), record.path("value").toString()));
+          record.path("offset").asLong(), record.path("key").asString(""), record.path("value").toString()));
     }
     polled.forEach((partition, records) -> {
       long first = records.getFirst().offset();
