@@ -25,8 +25,7 @@ import java.util.function.Function;
  * that topic. Every request is idempotent, so it is retried after an unknown outcome.
  */
 public final class ClusterGroupGateway implements GroupGateway {
-  /** The total time for retries. It exceeds the time that a new leader needs to take over and load its groups. */
-  private static final long RETRY_TIMEOUT_MS = 10_000;
+  private static final long LIST_RETRY_MS = 10_000;
   private static final long ATTEMPT_MS = 5_000;
   /** Shorter than the time for which a consumer's next poll waits for the end of the previous one. */
   private static final long END_POLL_ATTEMPT_MS = 1_000;
@@ -64,7 +63,7 @@ public final class ClusterGroupGateway implements GroupGateway {
           "The client closed the connection, so the request was not applied. Keep it open until the response arrives.");
     }
     requireTopic(call);
-    RetryPolicy policy = new RetryPolicy(0, ATTEMPT_MS + call.waitMs(), RETRY_TIMEOUT_MS,
+    RetryPolicy policy = new RetryPolicy(0, ATTEMPT_MS + call.waitMs(), RetryPolicy.DEFAULT.retryMs(),
         code -> RetryPolicy.isTransient(code) && !hasWaited(call, code) && clientConnected.getAsBoolean(),
         code -> isConclusive(call, code));
     GroupCall<A> resolved = CommitTopics.resolved(call, view.image());
@@ -99,7 +98,7 @@ public final class ClusterGroupGateway implements GroupGateway {
   public List<GroupDescription.Summary> groups() {
     try {
       return router
-          .retry(RetryPolicy.query(ATTEMPT_MS, RETRY_TIMEOUT_MS, _ -> clientConnected.getAsBoolean()),
+          .retry(RetryPolicy.query(ATTEMPT_MS, LIST_RETRY_MS, _ -> clientConnected.getAsBoolean()),
               () -> router.queryAll(_ -> true, ATTEMPT_MS,
                   (coordinators, partitions) -> coordinators.call(new GroupCall.ListGroups(partitions), ATTEMPT_MS)))
           .stream().flatMap(List::stream).sorted(Comparator.comparing(GroupDescription.Summary::group)).toList();

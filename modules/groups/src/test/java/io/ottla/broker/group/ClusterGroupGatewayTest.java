@@ -107,9 +107,9 @@ class ClusterGroupGatewayTest {
   }
 
   @Test
-  void everyAttemptHasTheWholeWaitAndRetriesEndAfterTenSeconds() {
+  void everyAttemptHasTheWholeWaitAndRetriesEndAfterFifteenSeconds() {
     assertThat(call(new GroupCall.Committed("g"), "NOT_COORDINATOR")).isEqualTo("NOT_COORDINATOR");
-    assertThat(cluster.nowMs).isEqualTo(10_000);
+    assertThat(cluster.nowMs).isEqualTo(15_000);
     assertThat(attemptMs).isEqualTo(5_000 + GroupCall.TRANSACTION_WAIT_MS);
   }
 
