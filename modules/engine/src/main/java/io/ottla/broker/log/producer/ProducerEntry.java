@@ -119,8 +119,7 @@ public record ProducerEntry(short epoch, List<ProducerBatch> batches, long openO
     if (header.firstSequence() == expected) {
       return;
     }
-    // A fence does not prove that the log has the earlier sequences, so it must not report them as written.
-    if (!first && !last().isFence() && !Sequence.isAfter(header.lastSequence(), last().lastSequence())) {
+    if (!first && !mayLack(header) && !Sequence.isAfter(header.lastSequence(), last().lastSequence())) {
       throw new OttlaException(ErrorCode.DUPLICATE_SEQUENCE, "producer " + producerId + " has already written "
           + "sequences "
           + header.firstSequence() + " to " + header.lastSequence() + ", and their offsets are no longer known; its "
@@ -129,6 +128,14 @@ public record ProducerEntry(short epoch, List<ProducerBatch> batches, long openO
     }
     throw new OttlaException(ErrorCode.OUT_OF_ORDER_SEQUENCE, "producer " + producerId + " sent sequence "
         + header.firstSequence() + " in epoch " + header.epoch() + ", but the expected sequence is " + expected);
+  }
+
+  /**
+   * Returns whether the log may never have received a batch whose sequences precede the last batch. A fence proves
+   * nothing. Nor do fewer batches than can be in flight, because the log may have started with one that overtook it.
+   */
+  private boolean mayLack(ProducerHeader header) {
+    return last().isFence() || (batches.size() < REMEMBERED && hasOvertaken(header));
   }
 
   /** Returns whether the producer has sent batches between the last one of this entry and the given one. */

@@ -62,6 +62,14 @@ class ProducerStatesTest {
   }
 
   @Test
+  void aBatchThatTheFirstKnownBatchesHaveOvertakenIsNotReportedAsWritten() {
+    for (int sequence = 11; sequence < 10 + ProducerEntry.REMEMBERED; sequence++) {
+      append(1, 0, sequence, 1);
+      refused(ErrorCode.OUT_OF_ORDER_SEQUENCE, 1, 0, 10, 1);
+    }
+  }
+
+  @Test
   void eachOfTheLastFiveBatchesIsRecognised() {
     for (int i = 0; i < 7; i++) {
       append(1, 0, 2 * i, 2);
