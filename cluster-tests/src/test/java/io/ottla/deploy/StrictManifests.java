@@ -26,6 +26,8 @@ import tools.jackson.databind.introspect.Annotated;
 import tools.jackson.databind.introspect.JacksonAnnotationIntrospector;
 import tools.jackson.dataformat.yaml.YAMLFactory;
 import tools.jackson.dataformat.yaml.YAMLMapper;
+import tools.jackson.dataformat.yaml.YAMLReadFeature;
+import tools.jackson.dataformat.yaml.YAMLSchema;
 
 /**
  * Reads Kubernetes manifests into the API's own model and refuses every field the model does not have at that place.
@@ -38,8 +40,10 @@ final class StrictManifests {
       "apps/v1/StatefulSet", StatefulSet.class,
       "policy/v1/PodDisruptionBudget", PodDisruptionBudget.class, "networking.k8s.io/v1/NetworkPolicy",
       NetworkPolicy.class);
+  /** Reads a file mode such as 0440 as an octal number, as Kubernetes does. */
   private static final ObjectMapper YAML = YAMLMapper
-      .builder(YAMLFactory.builder().enable(StreamReadFeature.STRICT_DUPLICATE_DETECTION).build())
+      .builder(YAMLFactory.builder().yamlSchema(YAMLSchema.CORE).enable(YAMLReadFeature.PARSE_OCTAL_NUMBERS)
+          .enable(StreamReadFeature.STRICT_DUPLICATE_DETECTION).build())
       .annotationIntrospector(new NoAnySetter()).enable(DeserializationFeature.FAIL_ON_UNKNOWN_PROPERTIES).build();
 
   private StrictManifests() {
