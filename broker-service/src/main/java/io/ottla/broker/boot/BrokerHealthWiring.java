@@ -6,9 +6,9 @@ import io.ottla.broker.metrics.BrokerMetrics;
 import io.ottla.broker.metrics.RecoveryMetrics;
 import io.ottla.broker.metrics.RefreshLoop;
 import io.ottla.broker.runtime.BrokerView;
+import io.ottla.common.boot.ActuatorJson;
 import io.ottla.common.config.NodeConfig;
 import io.ottla.common.time.MonotonicClock;
-import io.ottla.formats.json.JsonDefaults;
 import org.springframework.beans.factory.ObjectProvider;
 import org.springframework.boot.actuate.endpoint.jackson.EndpointJsonMapper;
 import org.springframework.boot.health.actuate.endpoint.HealthEndpoint;
@@ -24,10 +24,9 @@ import tools.jackson.databind.json.JsonMapper;
 @Configuration(proxyBeanMethods = false)
 @PropertySource("classpath:io/ottla/broker/boot/management.properties")
 public class BrokerHealthWiring {
-  /** Spring Boot's own mapper would sort the fields, so that a health response would not start with its status. */
   @Bean
   EndpointJsonMapper endpointJsonMapper() {
-    JsonMapper mapper = JsonDefaults.mapper().build();
+    JsonMapper mapper = ActuatorJson.mapper();
     return () -> mapper;
   }
 

@@ -1,6 +1,7 @@
 package io.ottla.controller.boot;
 
 import io.micrometer.core.instrument.MeterRegistry;
+import io.ottla.common.boot.ActuatorJson;
 import io.ottla.common.boot.NodeApplication;
 import io.ottla.common.config.Listener;
 import io.ottla.common.config.NodeConfig;
@@ -12,7 +13,6 @@ import io.ottla.common.http.ManagementFilter;
 import io.ottla.common.http.NodeCredentials;
 import io.ottla.common.http.PemBundles;
 import io.ottla.common.time.MonotonicClock;
-import io.ottla.formats.json.JsonDefaults;
 import java.util.Arrays;
 import java.util.Set;
 import org.springframework.beans.factory.ObjectProvider;
@@ -54,10 +54,9 @@ public class ControllerApplication {
   @ImportAutoConfiguration(SslAutoConfiguration.class)
   static class Certificates {}
 
-  /** Spring Boot's own mapper would sort the fields, so that a health response would not start with its status. */
   @Bean
   JsonMapper actuatorJson() {
-    return JsonDefaults.mapper().build();
+    return ActuatorJson.mapper();
   }
 
   @Bean
