@@ -275,6 +275,46 @@ public enum ReplicaBug {
     }
   },
 
+  /** A report counts for whichever fetch of its follower is the newest (P51). */
+  REPORTS_OF_OTHER_FETCHES_COUNT {
+    @Override
+    LeaderReplica leader(ReplicaContext context, PartitionView view, long nowMs) {
+      return new LeaderReplica(context, view, nowMs) {
+        @Override
+        boolean continuesFetch(FollowerReport report, FollowerProgress progress) {
+          return true;
+        }
+      };
+    }
+  },
+
+  /** A report confirms all pushes, also those that the follower has not flushed (P18). */
+  REPORTS_CONFIRM_ALL_PUSHES {
+    @Override
+    LeaderReplica leader(ReplicaContext context, PartitionView view, long nowMs) {
+      return new LeaderReplica(context, view, nowMs) {
+        @Override
+        public boolean onReport(FollowerReport report, BrokerStates brokers, long now) {
+          return super.onReport(new FollowerReport(report.brokerId(), report.brokerEpoch(), report.fetchSeq(),
+              context.log().logEndOffset(), report.logStartOffset()), brokers, now);
+        }
+      };
+    }
+  },
+
+  /** A follower appends every push that continues its log, also one of a deposed leader (P50). */
+  PUSHES_OF_OTHER_FETCHES_ARE_APPENDED {
+    @Override
+    FollowerReplica follower(ReplicaContext context, PartitionView view) {
+      return new FollowerReplica(context, view) {
+        @Override
+        boolean isAwaited(long fetchSeq, LeaderResponse push) {
+          return true;
+        }
+      };
+    }
+  },
+
   /** A new leader cuts its log to the high watermark it happens to know (KIP-101). */
   LEADER_TRUNCATES_TO_HIGH_WATERMARK {
     @Override

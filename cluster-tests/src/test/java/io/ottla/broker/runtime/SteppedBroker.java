@@ -14,6 +14,7 @@ import io.ottla.broker.partition.LocalReplica;
 import io.ottla.broker.partition.LogDir;
 import io.ottla.broker.partition.PartitionObserver;
 import io.ottla.broker.partition.Purgatory;
+import io.ottla.broker.partition.PushSink;
 import io.ottla.broker.partition.RemoteRecords;
 import io.ottla.broker.partition.RetentionHolds;
 import io.ottla.broker.replica.IsrProposalResult;
@@ -24,13 +25,17 @@ import io.ottla.common.error.OttlaException;
 import io.ottla.common.id.TopicIdPartition;
 import io.ottla.common.memory.HeldMemory;
 import io.ottla.common.memory.MemoryBudget;
+import io.ottla.common.metadata.Endpoint;
 import io.ottla.common.process.EventLoop;
 import io.ottla.common.random.RandomSource;
 import io.ottla.common.wire.broker.AlterPartitionsRequest;
 import io.ottla.common.wire.broker.AlterPartitionsResponse;
 import io.ottla.common.wire.replica.FetchRequest;
+import io.ottla.common.wire.replica.Push;
+import io.ottla.common.wire.replica.Report;
 import java.io.ByteArrayOutputStream;
 import java.nio.ByteBuffer;
+import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -45,6 +50,7 @@ import java.util.concurrent.Executor;
 import java.util.concurrent.Future;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Consumer;
+import java.util.function.ObjIntConsumer;
 import org.jspecify.annotations.Nullable;
 
 /** A broker's production replicas without its threads. The caller runs one iteration of a thread's loop at a time. */
@@ -65,6 +71,8 @@ public final class SteppedBroker {
     }
   });
   private final Runnable flush = this::force;
+  private Consumer<Push> pushes = _ -> {};
+  private boolean flushesInLoop = true;
   private int appends;
 
   /** Something to be done later, unless it is cancelled before. */
@@ -82,10 +90,11 @@ public final class SteppedBroker {
    *
    * @param followersForce whether followers force what they append before they fetch again
    * @param dir its only log directory
+   * @param reports sends a report to the leader with the given id
    */
   public record Parts(LogDir dir, LogConfig logs, NodeConfig config, BrokerSession session,
       BrokerClock clock, RandomSource random, Timer timer, Replicas replicas,
-      boolean followersForce, Consumer<Throwable> fatal) {}
+      boolean followersForce, ObjIntConsumer<Report> reports, Consumer<Throwable> fatal) {}
 
   /** Replicas that act on nothing before the metadata holds their broker's registration. */
   public SteppedBroker(Parts parts) {
@@ -96,9 +105,9 @@ public final class SteppedBroker {
     NodeConfig.BrokerSettings settings = parts.config().broker();
     FetchSettings fetching = new FetchSettings(0, settings.fetchMaxBytes(), settings.fetchResponseMaxBytes(),
         parts.followersForce(), false, 1 + session.brokerId() % 2);
-    this.fetchers = new Fetchers(new FetchServices(clock, session, fetching, (leader, request, timeout) -> {
-      throw new IllegalStateException("fetches are carried by whoever takes the turns");
-    }, leader -> Optional.empty(), new AtomicLong(), parts.fatal(), MemoryBudget.unlimited(), EventLoop.NONE,
+    this.fetchers = new Fetchers(new FetchServices(clock, session, fetching, new Leaders(parts.reports()),
+        leader -> Optional.of(new Endpoint(Endpoint.INTERNAL, "sim", leader)), new AtomicLong(), parts.fatal(),
+        MemoryBudget.unlimited(),
         BrokerThrottle.receiving(session.brokerId(), () -> manager().metadata().image(), clock)), loop -> {});
     Purgatory purgatory = new Purgatory() {
       @Override
@@ -119,6 +128,30 @@ public final class SteppedBroker {
               return CompletableFuture.completedFuture(true);
             },
             parts.replicas()));
+  }
+
+  /** The port of a leader's endpoint is its id. */
+  private final class Leaders implements LeaderFetchCalls {
+    private final ObjIntConsumer<Report> reports;
+
+    Leaders(ObjIntConsumer<Report> reports) {
+      this.reports = reports;
+    }
+
+    @Override
+    public CompletableFuture<Reply> fetch(Endpoint leader, FetchRequest request, Duration timeout) {
+      throw new IllegalStateException("fetches are carried by whoever takes the turns");
+    }
+
+    @Override
+    public void receivePushes(Consumer<Push> receiver) {
+      pushes = receiver;
+    }
+
+    @Override
+    public void report(Endpoint leader, int fetcher, Report report) {
+      reports.accept(report, leader.port());
+    }
   }
 
   /** What a thread of its own would do comes right after the running turn; what that starts in turn, at once. */
@@ -171,6 +204,11 @@ public final class SteppedBroker {
     if (!eventLoop.offer(task) || !eventLoop.runIteration()) {
       throw new IllegalStateException("the simulated event loop neither fills up nor stalls");
     }
+    runHandedOff();
+  }
+
+  /** Runs the tasks of the event loop's workers. */
+  public void runHandedOff() {
     while (!handedOff.isEmpty()) {
       handedOff.remove().run();
     }
@@ -178,7 +216,22 @@ public final class SteppedBroker {
 
   private void requestFlush(LocalReplica replica) {
     forces.add(replica);
-    eventLoop.defer(EventLoop.Phase.FLUSH, flush);
+    if (flushesInLoop) {
+      eventLoop.defer(EventLoop.Phase.FLUSH, flush);
+    }
+  }
+
+  /** Appends a push. Unless the disk is fast, the records then wait for the flush thread. */
+  public void receive(Push push, boolean fastDisk) {
+    flushesInLoop = fastDisk;
+    pushes.accept(push);
+    eventLoop.runIteration();
+    flushesInLoop = true;
+    runHandedOff();
+  }
+
+  public void receive(Report report) {
+    runInEventLoop(() -> manager.onReport(report));
   }
 
   // ---- following
@@ -218,9 +271,9 @@ public final class SteppedBroker {
   }
 
   /** Serves a follower. */
-  public LeaderFetchCalls.Reply serve(FetchRequest request) throws InterruptedException {
+  public LeaderFetchCalls.Reply serve(FetchRequest request, @Nullable PushSink sink) throws InterruptedException {
     List<CompletableFuture<FetchReply>> started = new ArrayList<>();
-    runInEventLoop(() -> started.add(manager.fetch(request, HeldMemory.unlimited())));
+    runInEventLoop(() -> started.add(manager.fetch(request, HeldMemory.unlimited(), sink)));
     FetchReply reply = started.getFirst().join();
     ByteArrayOutputStream payload = new ByteArrayOutputStream();
     reply.records().forEach(one -> payload.write(one.array(), one.arrayOffset() + one.position(), one.remaining()));

@@ -32,7 +32,7 @@ public final class StreamTurns {
 
   /** A connection that was just opened. */
   public StreamTurns(long nowMs, Service service) {
-    this.calls = new PendingCalls("peer", requests, nowMs);
+    this.calls = new PendingCalls("peer", requests, nowMs, _ -> {});
     this.client = new FrameReader(calls);
     this.server = new FrameReader(new FrameReader.Receiver() {
       @Override

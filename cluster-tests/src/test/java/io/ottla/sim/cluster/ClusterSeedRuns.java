@@ -26,6 +26,7 @@ final class ClusterSeedRuns {
   private long unknown;
   private long refused;
   private long recordsRead;
+  private long reports;
 
   void runAll(LongStream seeds) {
     seeds.parallel().forEach(this::run);
@@ -53,6 +54,7 @@ final class ClusterSeedRuns {
     unknown += one.unknown();
     refused += one.refused();
     recordsRead += one.recordsRead();
+    reports += one.reports();
     one.faults().forEach((kind, count) -> faults.merge(kind, count, Long::sum));
     counted();
   }
@@ -82,6 +84,10 @@ final class ClusterSeedRuns {
     return recordsRead;
   }
 
+  long reports() {
+    return reports;
+  }
+
   Map<ClusterFaults.Kind, Long> faults() {
     return faults;
   }
@@ -90,8 +96,8 @@ final class ClusterSeedRuns {
   public String toString() {
     return String.format(
         "%d seeds, %d failed, in %d s; %d events, %d metadata entries, %d elections, %d records acknowledged, %d "
-            + "requests unknown, %d refused, %d records read; faults %s",
+            + "requests unknown, %d refused, %d records read, %d reports; faults %s",
         runs, failures.size(), (System.nanoTime() - startNanos) / 1_000_000_000, events, entries, elections,
-        acknowledged, unknown, refused, recordsRead, faults);
+        acknowledged, unknown, refused, recordsRead, reports, faults);
   }
 }

@@ -33,6 +33,7 @@ final class ClusterSimulationTest {
       assertThat(runs.elections()).isGreaterThan(3L * seeds);
       assertThat(runs.recordsRead()).isGreaterThan(100L * seeds);
       if (range.kind() == SeedRange.Kind.LARGE) {
+        assertThat(runs.reports()).isGreaterThan(100L * seeds);
         assertThat(runs.faults()).containsOnlyKeys(ClusterFaults.Kind.values());
       }
     });

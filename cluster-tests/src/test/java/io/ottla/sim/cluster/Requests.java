@@ -2,8 +2,8 @@ package io.ottla.sim.cluster;
 
 import io.ottla.broker.catalog.MetadataSource.MetadataPage;
 import io.ottla.broker.catalog.MetadataSource.MetadataSnapshot;
-import io.ottla.broker.runtime.SteppedBroker;
 import io.ottla.broker.runtime.LeaderFetchCalls;
+import io.ottla.broker.runtime.SteppedBroker;
 import io.ottla.common.error.ErrorCode;
 import io.ottla.common.error.OttlaException;
 import io.ottla.common.wire.broker.AlterPartitionsRequest;
@@ -83,7 +83,7 @@ final class Requests {
         return;
       }
       try {
-        to.accept(Answer.of(replicas.serve(at.counted(request))));
+        to.accept(Answer.of(replicas.serve(at.counted(request), at.sinkFor(request))));
       } catch (InterruptedException e) {
         throw new IllegalStateException(e);
       }

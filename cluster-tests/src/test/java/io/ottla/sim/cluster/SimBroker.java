@@ -16,6 +16,7 @@ import io.ottla.broker.log.LogStore;
 import io.ottla.broker.log.MemoryDisk;
 import io.ottla.broker.log.RecoveryReport;
 import io.ottla.broker.partition.LogDir;
+import io.ottla.broker.partition.PushSink;
 import io.ottla.broker.runtime.FetcherId;
 import io.ottla.broker.runtime.LeaderFetchCalls;
 import io.ottla.broker.runtime.SteppedBroker;
@@ -146,6 +147,12 @@ final class SimBroker extends SimProcess {
     return cluster.production().counted(request, newest);
   }
 
+  /** Returns the connection of a follower's fetch, or null if it takes no pushes. */
+  @Nullable
+  PushSink sinkFor(FetchRequest request) {
+    return cluster.pushes().onFetchArrived(this, request);
+  }
+
   /** The epoch of its registration, or -1. */
   long brokerEpoch() {
     return life == null ? -1 : life.session.session().brokerEpoch();
@@ -207,7 +214,7 @@ final class SimBroker extends SimProcess {
     SteppedBroker.Parts parts = new SteppedBroker.Parts(
         new LogDir("disk", disk.directoryId(), store, record, found), logs, config, session.session(), clock,
         own, this::timer, cluster.production().replicas(cluster, id),
-        cluster.production().followersForce(),
+        cluster.production().followersForce(), (sent, leader) -> cluster.pushes().report(this, leader, sent),
         this::fail);
     register(now, parts);
   }
@@ -441,6 +448,7 @@ final class SimBroker extends SimProcess {
     }
     SteppedBroker replicas = now.turns;
     if (replicas != null) {
+      replicas.runHandedOff();
       force(now, replicas);
       propose(now, replicas);
       cluster.checker().look(this, replicas);
@@ -533,6 +541,7 @@ final class SimBroker extends SimProcess {
 
   private void send(Life now, SteppedBroker replicas, FetcherId fetcher, SteppedBroker.Fetch fetch) {
     now.fetching.put(fetcher, fetch);
+    cluster.pushes().onFetchSent(this, fetch.request());
     SimBroker to = cluster.broker(fetcher.peer());
     Consumer<@Nullable Answer<LeaderFetchCalls.Reply>> heard = answer -> {
       if (answer == null || answer.error() != null) {

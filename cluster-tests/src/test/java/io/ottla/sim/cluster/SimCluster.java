@@ -39,6 +39,7 @@ final class SimCluster {
   private final SeededRandom random;
   private final Calls calls;
   private final Streams streams;
+  private final Pushes pushes;
   private final List<SimController> controllers = new ArrayList<>();
   private final List<SimBroker> brokers = new ArrayList<>();
   private final ClusterChecker checker = new ClusterChecker(this);
@@ -69,6 +70,7 @@ final class SimCluster {
     this.random = all.split("cluster");
     this.calls = new Calls(scheduler, all.split("calls"), plan.controllers() + plan.brokers() + 1);
     this.streams = new Streams(scheduler, all.split("streams"), calls.network(), production);
+    this.pushes = new Pushes(this, all.split("pushes"));
     this.truth = new MetadataTruth(delta -> {
       note(-1, delta.image().index() + " " + truth().records(delta.image().index()));
       if (brokerRestores != null) {
@@ -190,7 +192,7 @@ final class SimCluster {
       }
       return new Result(transcript.hash() * 31 + scheduler.executed(), scheduler.executed(), truth.newest().index(),
           checker.elections(), clients.acknowledged(), clients.unknown(), clients.refused(), clients.recordsRead(),
-          Map.copyOf(faults.done()));
+          pushes.reports(), Map.copyOf(faults.done()));
     } catch (RuntimeException broken) {
       throw new SimulationFailure(describe(broken), broken);
     }
@@ -241,6 +243,10 @@ final class SimCluster {
 
   Streams streams() {
     return streams;
+  }
+
+  Pushes pushes() {
+    return pushes;
   }
 
   List<SimController> controllers() {
@@ -329,7 +335,7 @@ final class SimCluster {
 
   /** Figures of a run that kept every invariant. */
   record Result(long hash, long events, long entries, long elections, long acknowledged, long unknown, long refused,
-      long recordsRead, Map<ClusterFaults.Kind, Long> faults) {}
+      long recordsRead, long reports, Map<ClusterFaults.Kind, Long> faults) {}
 
   /** A run that broke an invariant. */
   static final class SimulationFailure extends RuntimeException {

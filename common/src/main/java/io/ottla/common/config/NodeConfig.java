@@ -182,7 +182,8 @@ public record NodeConfig(
       @Name("replica.fetch.max.bytes") @DefaultValue("8388608") @Positive(message = COUNT)
       @Doc("The maximum number of bytes per partition in a fetch response to a follower.") int fetchMaxBytes,
       @Name("replica.fetch.response.max.bytes") @DefaultValue("33554432") @Positive(message = COUNT)
-      @Doc("The maximum number of bytes in a fetch response to a follower.") int fetchResponseMaxBytes,
+      @Doc("The maximum number of bytes in a fetch response to a follower, and in the unconfirmed pushes to a fetcher.")
+      int fetchResponseMaxBytes,
       @Name("num.replica.fetchers") @DefaultValue("0") @PositiveOrZero(message = "must be between 0 and 16")
       @Max(value = 16, message = "must be between 0 and 16")
       @Doc("The number of fetchers for the in-sync replicas that follow one leader. Replicas outside the ISR have as "

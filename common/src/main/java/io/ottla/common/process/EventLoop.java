@@ -2,8 +2,10 @@ package io.ottla.common.process;
 
 import io.ottla.common.time.MonotonicClock;
 import java.util.ArrayDeque;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Queue;
+import java.util.SequencedSet;
 import java.util.concurrent.Executor;
 import java.util.concurrent.SynchronousQueue;
 import java.util.concurrent.ThreadPoolExecutor;
@@ -40,6 +42,8 @@ public final class EventLoop {
   /** After a stall, the loop rejects tasks for this multiple of the stalled iteration's duration. */
   private static final int BACKOFF_FACTOR = 10;
   private static final long MAX_BACKOFF_MS = 10_000;
+  /** The postponed actions of a thread that is {@link #coalescing}. */
+  private static final ScopedValue<SequencedSet<Runnable>> POSTPONED = ScopedValue.newInstance();
 
   static {
     NONE.close();
@@ -141,11 +145,45 @@ public final class EventLoop {
     return inEventLoop() && ((phase != Phase.TASK && queue.contains(task)) || queue.add(task));
   }
 
-  /** Defers an action to {@link Phase#WRITE}, or runs it immediately if the calling thread is not in the loop. */
+  /** Like {@link #postpone}, but runs the action immediately if it cannot be postponed. */
   public void coalesce(Runnable action) {
-    if (!defer(Phase.WRITE, action)) {
+    if (!postpone(action)) {
       action.run();
     }
+  }
+
+  /**
+   * Defers an action to {@link Phase#WRITE}, or to the end of the calling thread's {@link #coalescing} work. An action
+   * that is already pending is not added again.
+   *
+   * @return false if the calling thread is neither in the loop nor coalescing
+   */
+  public boolean postpone(Runnable action) {
+    if (defer(Phase.WRITE, action)) {
+      return true;
+    }
+    if (POSTPONED.isBound()) {
+      POSTPONED.get().add(action);
+      return true;
+    }
+    return false;
+  }
+
+  /**
+   * Runs work that shares its socket writes and thread wake-ups, as the tasks of an iteration do. The caller must hold
+   * no lock, and the work must not wait for the effect of an action that it has postponed.
+   */
+  public static void coalescing(Runnable work) {
+    SequencedSet<Runnable> postponed = new LinkedHashSet<>();
+    ScopedValue.where(POSTPONED, postponed).run(() -> {
+      try {
+        work.run();
+      } finally {
+        while (!postponed.isEmpty()) {
+          runLogged(postponed.removeFirst());
+        }
+      }
+    });
   }
 
   /** Returns a thread-per-task executor for tasks that are too long for the loop or that the loop has rejected. */

@@ -74,7 +74,7 @@ final class ClientConnection implements FrameWriter.Output, StreamLoop.Connectio
     this.port = port;
     this.peer = host + ":" + port;
     this.openedByMs = loop.nowMs() + OPEN_TIMEOUT_MS;
-    this.calls = new PendingCalls(peer, queue, loop.nowMs());
+    this.calls = new PendingCalls(peer, queue, loop.nowMs(), body -> loop.onPush(peer, body));
     this.reader = new FrameReader(calls);
   }
 
@@ -86,6 +86,12 @@ final class ClientConnection implements FrameWriter.Output, StreamLoop.Connectio
       writer.queued(loop.eventLoop());
     }
     return response;
+  }
+
+  void sendOneWay(int kind, ByteBuffer... body) {
+    if (calls.sendOneWay(kind, body) && key != null) {
+      writer.queued(loop.eventLoop());
+    }
   }
 
   boolean acceptsCalls() {

@@ -18,6 +18,7 @@ final class FrameWriter {
 
   private final SendQueue queue;
   private final Output output;
+  private final Runnable flush = this::flush;
   private final Runnable flushInLoop = this::flushInLoop;
   private final AtomicInteger requests = new AtomicInteger();
   private final ByteBuffer buffer = ByteBuffer.allocateDirect(BUFFER_BYTES).flip();
@@ -39,10 +40,10 @@ final class FrameWriter {
     this.output = output;
   }
 
-  /** Sends the queued messages. Messages that are queued in one event-loop iteration share a socket write. */
+  /** Sends the queued messages. Those that the calling thread can coalesce share a socket write. */
   void queued(EventLoop loop) {
     if (!loop.defer(Phase.WRITE, flushInLoop)) {
-      flush();
+      loop.coalesce(flush);
     }
   }
 

@@ -27,6 +27,11 @@ final class Message {
     this.length = Math.toIntExact(bytes);
   }
 
+  /** Returns whether a message with this id neither has a response nor is one. */
+  static boolean isOneWay(long id) {
+    return id < 0;
+  }
+
   int length() {
     return length;
   }

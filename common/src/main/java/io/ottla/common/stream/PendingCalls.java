@@ -12,6 +12,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -24,13 +25,17 @@ public final class PendingCalls implements FrameReader.Receiver {
   static final int DONE = 0;
   /** The frame kind of a response that contains an {@link io.ottla.common.wire.ErrorReply}. */
   static final int REJECTED = 1;
+  /** The frame kind of a message from {@link PushChannel#push}. */
+  static final int PUSH = 2;
   private static final int OK = 200;
   private static final int NOT_OK = 500;
 
   private final String peer;
   private final SendQueue queue;
   private final Map<Long, Call> calls = new HashMap<>();
+  private final Consumer<byte[]> pushes;
   private long lastId;
+  private long lastOneWayId;
   private long heardMs;
   private boolean closed;
 
@@ -38,8 +43,12 @@ public final class PendingCalls implements FrameReader.Receiver {
   private record Call(long id, int kind, Message message, long startMs, long timeoutMs, HeldMemory memory,
       CompletableFuture<PeerResponse> response) {}
 
-  /** {@code peer} is the peer's address, for error messages. */
-  public PendingCalls(String peer, SendQueue queue, long nowMs) {
+  /**
+   * @param peer the peer's address, for error messages
+   * @param pushes receives the peer's pushes on the reading thread
+   */
+  public PendingCalls(String peer, SendQueue queue, long nowMs, Consumer<byte[]> pushes) {
+    this.pushes = pushes;
     this.peer = peer;
     this.heardMs = nowMs;
     this.queue = queue;
@@ -75,6 +84,11 @@ public final class PendingCalls implements FrameReader.Receiver {
     return call.response;
   }
 
+  /** Queues a message that has no response, and returns false if the queue is full or closed. */
+  synchronized boolean sendOneWay(int kind, ByteBuffer... body) {
+    return queue.offer(new Message(kind, --lastOneWayId, () -> {}, body));
+  }
+
   private synchronized @Nullable Call remove(long id) {
     return calls.remove(id);
   }
@@ -90,6 +104,9 @@ public final class PendingCalls implements FrameReader.Receiver {
 
   @Override
   public byte @Nullable [] begin(int kind, long id, int length) throws IOException {
+    if (kind == PUSH && Message.isOneWay(id)) {
+      return new byte[length];
+    }
     Call call;
     synchronized (this) {
       if (id <= 0 || id > lastId || (kind != DONE && kind != REJECTED)) {
@@ -116,7 +133,7 @@ public final class PendingCalls implements FrameReader.Receiver {
     if (call != null) {
       calls.put(id, afterProgress(call));
     } else {
-      // Later responses wait behind the abandoned one in the socket buffers, and each retry would add another.
+      // Later responses wait behind a push or an abandoned response, and each retry would add another.
       calls.replaceAll((_, other) -> other.id > id ? afterProgress(other) : other);
     }
   }
@@ -129,6 +146,10 @@ public final class PendingCalls implements FrameReader.Receiver {
 
   @Override
   public void whole(int kind, long id, byte[] body) {
+    if (kind == PUSH) {
+      pushes.accept(body);
+      return;
+    }
     Call call = remove(id);
     if (call != null) {
       call.response.complete(new PeerResponse(kind == DONE ? OK : NOT_OK, body));

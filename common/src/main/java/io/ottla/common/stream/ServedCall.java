@@ -16,6 +16,7 @@ public final class ServedCall {
   private static final Logger LOG = LoggerFactory.getLogger(ServedCall.class);
 
   private final CertifiedNode caller;
+  private final PushChannel channel;
   private final Responder responder;
   private final Runnable done;
   private final AtomicBoolean responded = new AtomicBoolean();
@@ -26,8 +27,9 @@ public final class ServedCall {
     void send(int kind, Runnable done, ByteBuffer... body);
   }
 
-  ServedCall(CertifiedNode caller, Responder responder, Runnable done) {
+  ServedCall(CertifiedNode caller, PushChannel channel, Responder responder, Runnable done) {
     this.caller = caller;
+    this.channel = channel;
     this.responder = responder;
     this.done = done;
   }
@@ -35,6 +37,11 @@ public final class ServedCall {
   /** Returns the caller's identity according to its certificate. */
   public CertifiedNode caller() {
     return caller;
+  }
+
+  /** Returns the request's connection. */
+  public PushChannel channel() {
+    return channel;
   }
 
   /** Work that responds to a request, either immediately or later. */

@@ -13,6 +13,7 @@ import java.nio.channels.SocketChannel;
 import java.util.Map;
 import java.util.Objects;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -26,6 +27,7 @@ public final class ServerConnection extends UpgradedSocket
     implements
       FrameReader.Receiver,
       FrameWriter.Output,
+      PushChannel,
       StreamLoop.Connection {
   private static final Logger LOG = LoggerFactory.getLogger(ServerConnection.class);
   /** The maximum bytes of responses queued for a peer that is not reading. The memory budget also counts them. */
@@ -39,6 +41,7 @@ public final class ServerConnection extends UpgradedSocket
   private final FrameReader reader = new FrameReader(this);
   private final FrameWriter writer = new FrameWriter(queue, this);
   private final Map<Long, HeldMemory> incoming = new ConcurrentHashMap<>();
+  private final AtomicLong lastPushId = new AtomicLong();
   private @Nullable StreamServer server;
   private @Nullable CertifiedNode caller;
   private volatile long heardMs = nowMs();
@@ -154,8 +157,15 @@ public final class ServerConnection extends UpgradedSocket
   }
 
   private ServedCall servedCall(long id, Runnable done) {
-    return new ServedCall(Objects.requireNonNull(caller), (kind, gone, body) -> send(new Message(kind, id, gone, body)),
-        done);
+    ServedCall.Responder responder = Message.isOneWay(id)
+        ? (_, gone, _) -> gone.run()
+        : (kind, gone, body) -> send(new Message(kind, id, gone, body));
+    return new ServedCall(Objects.requireNonNull(caller), this, responder, done);
+  }
+
+  @Override
+  public void push(Runnable sent, ByteBuffer... body) {
+    send(new Message(PendingCalls.PUSH, lastPushId.decrementAndGet(), sent, body));
   }
 
   private void send(Message response) {

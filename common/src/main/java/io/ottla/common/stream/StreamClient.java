@@ -43,6 +43,22 @@ public final class StreamClient {
         : send(kind, timeout, memory, body);
   }
 
+  /** Sends a message that has no response. The message opens no connection, and may be lost. */
+  public void sendOneWay(int kind, ByteBuffer... body) {
+    ClientConnection current = connection;
+    if (current == null) {
+      return;
+    }
+    if (!faults.isEnabled()) {
+      current.sendOneWay(kind, body);
+      return;
+    }
+    CallFaults there = faults.callsTo(host + ":" + port);
+    if (!there.dropRequests()) {
+      after(there.delayRequestsMs(), () -> current.sendOneWay(kind, body));
+    }
+  }
+
   /** Starts opening the connection before a request needs it. A failure is not reported; the next request retries. */
   public void open() {
     ClientConnection current = connection;
@@ -82,7 +98,7 @@ public final class StreamClient {
     var _ = response.orTimeout(deadlineMs - loop.nowMs(), TimeUnit.MILLISECONDS);
   }
 
-  private static void after(long delayMs, Runnable action) {
+  static void after(long delayMs, Runnable action) {
     if (delayMs > 0) {
       CompletableFuture.delayedExecutor(delayMs, TimeUnit.MILLISECONDS).execute(action);
     } else {

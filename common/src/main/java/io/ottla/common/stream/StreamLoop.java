@@ -21,6 +21,7 @@ import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -51,6 +52,7 @@ public final class StreamLoop implements AutoCloseable {
   private final ByteBuffer buffer = ByteBuffer.allocateDirect(READ_BUFFER_BYTES);
   /** The connections that may have more data to read. Accessed only by the loop's thread. */
   private Set<Connection> unfinished = new HashSet<>();
+  private volatile Consumer<byte[]> pushes = _ -> {};
   private volatile boolean closed;
 
   private record Dedicated(Endpoint peer, int number) {}
@@ -102,6 +104,21 @@ public final class StreamLoop implements AutoCloseable {
   /** Returns the fence that every stream passes when it is opened. */
   public RecoveryFence fence() {
     return fence;
+  }
+
+  /** Sets the receiver of all peers' {@linkplain PushChannel pushes}. It runs on a reading thread and must be short. */
+  public void receivePushes(Consumer<byte[]> receiver) {
+    pushes = receiver;
+  }
+
+  /** Passes a push to its receiver. Injected faults treat it as a response. */
+  void onPush(String peer, byte[] body) {
+    Consumer<byte[]> receiver = parent == null ? pushes : parent.pushes;
+    if (!faults.isEnabled()) {
+      receiver.accept(body);
+    } else if (!faults.callsTo(peer).dropAnswers()) {
+      StreamClient.after(faults.callsTo(peer).delayAnswersMs(), () -> receiver.accept(body));
+    }
   }
 
   public StreamClient to(Endpoint peer) {

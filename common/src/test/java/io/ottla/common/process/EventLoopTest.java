@@ -176,4 +176,21 @@ class EventLoopTest implements EventLoop.Driver {
     loop.runIteration();
     assertThat(ran).containsExactly("write", "returned");
   }
+
+  @Test
+  void coalescingWorkRunsEachPostponedActionOnceAtItsEndEvenAfterAFailure() {
+    Runnable write = task("write");
+    Runnable push = () -> {
+      loop.coalesce(write);
+      ran.add("push");
+    };
+    assertThatThrownBy(() -> EventLoop.coalescing(() -> {
+      loop.coalesce(push);
+      loop.coalesce(push);
+      ran.add("append");
+      fail();
+    })).isInstanceOf(IllegalStateException.class);
+    assertThat(ran).containsExactly("append", "push", "write");
+    assertThat(loop.postpone(write)).isFalse();
+  }
 }

@@ -104,7 +104,7 @@ class FramesTest {
         () -> reader.read(ByteBuffer.wrap("HTTP/1.1 400 Bad Request\r\n".getBytes(StandardCharsets.US_ASCII))))
         .isInstanceOf(IOException.class);
     ByteBuffer longer = ByteBuffer.allocate(17).putInt(5).putInt(4).putLong(1).put((byte) 0).flip();
-    assertThatThrownBy(() -> new FrameReader(new PendingCalls("peer", queue, 0)).read(longer))
+    assertThatThrownBy(() -> new FrameReader(new PendingCalls("peer", queue, 0, _ -> {})).read(longer))
         .isInstanceOf(IOException.class);
   }
 }

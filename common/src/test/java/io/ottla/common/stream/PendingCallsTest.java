@@ -11,6 +11,8 @@ import io.ottla.common.memory.MemoryUse;
 import io.ottla.common.wire.replica.ReplicaCalls;
 import java.io.IOException;
 import java.nio.ByteBuffer;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.Test;
@@ -18,7 +20,8 @@ import org.junit.jupiter.api.Test;
 /** Which call an answer belongs to, and what is certain when there is none. */
 class PendingCallsTest {
   private final SendQueue queue = new SendQueue(1 << 20);
-  private final PendingCalls calls = new PendingCalls("peer", queue, 0);
+  private final List<byte[]> pushes = new ArrayList<>();
+  private final PendingCalls calls = new PendingCalls("peer", queue, 0, pushes::add);
 
   private static CompletableFuture<PeerResponse> call(PendingCalls on, long nowMs, long timeoutMs, int length) {
     return Objects.requireNonNull(
@@ -180,7 +183,7 @@ class PendingCallsTest {
 
   @Test
   void aFullQueueRefusesCallsOfWhichNothingWasSent() {
-    PendingCalls narrow = new PendingCalls("peer", new SendQueue(10), 0);
+    PendingCalls narrow = new PendingCalls("peer", new SendQueue(10), 0, _ -> {});
     CompletableFuture<PeerResponse> first = call(narrow, 0, 100, 8);
     CompletableFuture<PeerResponse> second = call(narrow, 0, 100, 8);
     assertThat(first).isNotDone();
@@ -196,5 +199,28 @@ class PendingCallsTest {
     answer(calls, 1, 11);
     assertThat(last.join().body()).containsExactly(11);
     assertThat(calls.isDrained()).isTrue();
+  }
+
+  @Test
+  void aPushCompletesNoCallAndKeepsAFetchWaiting() throws IOException {
+    CompletableFuture<PeerResponse> fetch = Objects
+        .requireNonNull(calls.call(ReplicaCalls.FETCH, 0, 100, HeldMemory.unlimited(), ByteBuffer.allocate(1)));
+    Message push = new Message(PendingCalls.PUSH, -1, () -> {}, ByteBuffer.allocate(3));
+    FrameReader reader = new FrameReader(calls);
+    for (int frame = 1; frame <= 3; frame++) {
+      ByteBuffer bytes = ByteBuffer.allocate(FrameReader.HEADER_BYTES + 1);
+      push.writeFrame(bytes);
+      calls.expire(60L * frame);
+      calls.heard(60L * frame);
+      reader.read(bytes.flip());
+    }
+    assertThat(pushes).containsExactly(new byte[3]);
+    assertThat(fetch).isNotDone();
+  }
+
+  @Test
+  void aPushWithTheIdOfARequestIsInvalid() {
+    call(calls, 0, 100, 1);
+    assertThatThrownBy(() -> calls.begin(PendingCalls.PUSH, 1, 0)).isInstanceOf(IOException.class);
   }
 }

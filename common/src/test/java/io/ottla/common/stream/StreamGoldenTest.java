@@ -52,7 +52,7 @@ class StreamGoldenTest {
 
   private static Response respond(Consumer<ServedCall> handler) {
     List<Response> sent = new ArrayList<>();
-    handler.accept(new ServedCall(new CertifiedNode(List.of(), _ -> {}),
+    handler.accept(new ServedCall(new CertifiedNode(List.of(), _ -> {}), (_, _) -> {},
         (kind, _, body) -> sent.add(new Response(kind, UTF_8.decode(body[0]).toString())), () -> {}));
     return sent.getFirst();
   }

@@ -29,10 +29,12 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
+import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.FutureTask;
+import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.AfterEach;
@@ -45,6 +47,7 @@ class StreamTest {
   private static final Duration PATIENCE = Duration.ofSeconds(30);
   private static final int ECHO = 1;
   private static final int WAIT = 2;
+  private static final int PUSH_BACK = 3;
   private static final int MAX_BYTES = 32 * 1024 * 1024;
 
   private final CountDownLatch released = new CountDownLatch(1);
@@ -61,6 +64,8 @@ class StreamTest {
   private void serve(InternalServer on, MemoryBudget within) {
     new StreamServer(within, loop)
         .route(ECHO, MemoryUse.FORWARDED_PRODUCE, MAX_BYTES, (call, body, held) -> call.respond(ByteBuffer.wrap(body)))
+        .routeInLoop(PUSH_BACK, MemoryUse.REPLICATION, MAX_BYTES,
+            (call, body, held) -> call.channel().push(call::respond, ByteBuffer.wrap(body)))
         .route(WAIT, MemoryUse.FORWARDED_READ, MAX_BYTES, (call, body, held) -> {
           released.await();
           call.respond(ByteBuffer.wrap(body));
@@ -102,6 +107,22 @@ class StreamTest {
     loop.close();
     assertThat(dedicated.call(ECHO, PATIENCE, HeldMemory.unlimited(), ByteBuffer.allocate(1)))
         .isCompletedExceptionally();
+  }
+
+  @Test
+  void oneWayMessagesTravelInBothDirectionsWithoutResponses() throws InterruptedException {
+    BlockingQueue<byte[]> pushes = new LinkedBlockingQueue<>();
+    loop.receivePushes(pushes::add);
+    for (StreamClient to : List.of(client, loop.dedicated(new Endpoint("INTERNAL", "127.0.0.1", server.port()), 1))) {
+      to.call(ECHO, PATIENCE, HeldMemory.unlimited(), ByteBuffer.allocate(1)).join();
+      CompletableFuture<PeerResponse> waiting = to.call(WAIT, PATIENCE, HeldMemory.unlimited(), ByteBuffer.allocate(1));
+      for (int bytes : List.of(1, 200_000, 0)) {
+        to.sendOneWay(PUSH_BACK, ByteBuffer.allocate(bytes));
+        assertThat(pushes.poll(PATIENCE.toSeconds(), TimeUnit.SECONDS)).hasSize(bytes);
+      }
+      assertThat(to.call(ECHO, PATIENCE, HeldMemory.unlimited(), ByteBuffer.allocate(1)).join().ok()).isTrue();
+      assertThat(waiting).as("a response would have closed the connection").isNotDone();
+    }
   }
 
   @Test

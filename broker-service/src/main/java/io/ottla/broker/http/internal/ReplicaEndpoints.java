@@ -4,6 +4,7 @@ import io.ottla.broker.coordinator.CoordinatorEndpoint;
 import io.ottla.broker.lifecycle.BrokerSession;
 import io.ottla.broker.partition.Isolation;
 import io.ottla.broker.partition.OffsetSpec;
+import io.ottla.broker.partition.PushSink;
 import io.ottla.broker.partition.ReadOutcome;
 import io.ottla.broker.partition.ReadPosition;
 import io.ottla.broker.runtime.FetchReply;
@@ -19,6 +20,7 @@ import io.ottla.common.memory.HeldMemory;
 import io.ottla.common.memory.MemoryBudget;
 import io.ottla.common.memory.MemoryUse;
 import io.ottla.common.security.AclOperation;
+import io.ottla.common.stream.PushChannel;
 import io.ottla.common.stream.ServedCall;
 import io.ottla.common.stream.StreamLoop;
 import io.ottla.common.stream.StreamServer;
@@ -33,7 +35,9 @@ import io.ottla.common.wire.replica.ForwardedMessages.ForwardReadManyResponse;
 import io.ottla.common.wire.replica.ForwardedMessages.ForwardReadRequest;
 import io.ottla.common.wire.replica.ForwardedMessages.ForwardReadResponse;
 import io.ottla.common.wire.replica.LogEndsRequest;
+import io.ottla.common.wire.replica.Push;
 import io.ottla.common.wire.replica.ReplicaCalls;
+import io.ottla.common.wire.replica.Report;
 import jakarta.servlet.http.HttpServletRequest;
 import jakarta.servlet.http.HttpServletResponse;
 import java.io.IOException;
@@ -45,7 +49,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
 
 /**
- * The internal server's endpoints for this broker's replicas. Fetch and append requests are handled on the event loop.
+ * The internal server's endpoints for this broker's replicas. Fetches, reports and appends run on the event loop.
  * Every other request runs on its own virtual thread and may block.
  */
 public final class ReplicaEndpoints {
@@ -88,6 +92,7 @@ public final class ReplicaEndpoints {
     otherRoutes.accept(routes);
     routes
         .routeInLoop(ReplicaCalls.FETCH, MemoryUse.REPLICATION, MAX_JSON_BYTES, this::fetch)
+        .routeInLoop(ReplicaCalls.REPORT, MemoryUse.REPLICATION, MAX_JSON_BYTES, this::report)
         .routeInLoop(ReplicaCalls.PROBE, MemoryUse.REPLICATION, SMALL_BODY_BYTES, this::probe)
         .routeInLoop(ReplicaCalls.APPEND, MemoryUse.FORWARDED_PRODUCE, maxBodyBytes, this::append)
         .routeInLoop(ReplicaCalls.GUARDED_APPEND, MemoryUse.FORWARDED_PRODUCE, maxBodyBytes, this::appendGuarded)
@@ -105,11 +110,26 @@ public final class ReplicaEndpoints {
     }
     requireCluster(fetch.clusterId());
     call.caller().require(fetch.clusterId(), Role.BROKER, fetch.brokerId());
-    CompletableFuture<FetchReply> pending = replicas.fetch(fetch, held);
+    CompletableFuture<FetchReply> pending = replicas.fetch(fetch, held, new StreamSink(call.channel()));
     pending.whenComplete((_, _) -> call.serve(() -> {
       FetchReply reply = pending.join();
       send(call, BinaryHeaders.write(reply.header()), reply.records());
     }));
+  }
+
+  private record StreamSink(PushChannel channel) implements PushSink {
+    @Override
+    public void send(Push push, Runnable sent) {
+      channel.push(sent, push.encode());
+    }
+  }
+
+  private void report(ServedCall call, byte[] body, HeldMemory held) throws IOException {
+    Report report = Report.decode(body);
+    requireCluster(report.clusterId());
+    call.caller().require(report.clusterId(), Role.BROKER, report.brokerId());
+    replicas.onReport(report);
+    call.respond(); // releases the memory, and sends nothing
   }
 
   private static void respond(ServedCall call, Object header, List<ByteBuffer> batches) {

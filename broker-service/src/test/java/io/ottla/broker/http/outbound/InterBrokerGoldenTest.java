@@ -57,8 +57,9 @@ class InterBrokerGoldenTest {
     for (Field route : ReplicaCalls.class.getFields()) {
       String name = route.getName().toLowerCase(Locale.ROOT).replace('_', '-');
       golden.encoded("route " + route.getInt(null), ("/replica/v1/" + name).getBytes(UTF_8));
+      boolean oneWay = route.getInt(null) == ReplicaCalls.REPORT;
       assertThat(golden.names().stream().filter(sample -> sample.startsWith(name + " "))).as("samples of %s", name)
-          .anyMatch(sample -> sample.contains(" request")).anyMatch(sample -> sample.contains(" response"));
+          .anyMatch(sample -> sample.contains(" request")).anyMatch(sample -> oneWay || sample.contains(" response"));
     }
   }
 }

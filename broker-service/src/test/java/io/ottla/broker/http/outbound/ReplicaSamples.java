@@ -36,7 +36,11 @@ import io.ottla.common.wire.replica.ForwardedMessages.ForwardReadManyResponse;
 import io.ottla.common.wire.replica.ForwardedMessages.ForwardReadRequest;
 import io.ottla.common.wire.replica.ForwardedMessages.ForwardReadResponse;
 import io.ottla.common.wire.replica.GuardedMessages;
+import io.ottla.common.wire.replica.Push;
+import io.ottla.common.wire.replica.Report;
+import java.io.ByteArrayOutputStream;
 import java.nio.ByteBuffer;
+import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
 import java.util.List;
 import java.util.UUID;
@@ -55,12 +59,25 @@ record ReplicaSamples(GoldenFile golden) {
     fetch("binary", true);
     append("json", false);
     append("binary", true);
+    push();
     guardedAppend();
     read();
     golden.checkJson("delete-records request", new DeleteRecordsRequest(CLUSTER, TOPIC_ID, 3, 41, CLIENTS));
     golden.checkJson("delete-records response", new DeleteRecordsResponse(41));
     golden.check("error response", new ErrorReply(ErrorCode.BUSY, "reason", new LeaderAddress(1, 2, "host", 9_093)),
         WireJson::write, bytes -> new PeerResponse(503, bytes).error());
+  }
+
+  private void push() {
+    golden.check("push", new Push(101, 2, List.of(new Push.Partition(TOPIC_ID, 3, 12, 8, 44, 7, 42,
+        ByteBuffer.wrap(BATCHES.getBytes(StandardCharsets.UTF_8))))), one -> {
+          ByteArrayOutputStream body = new ByteArrayOutputStream();
+          Arrays.stream(one.encode()).forEach(part -> body.writeBytes(bytes(part.duplicate())));
+          return body.toByteArray();
+        }, Push::decode);
+    golden.check("report request",
+        new Report(CLUSTER, 102, 11, List.of(new Report.Partition(TOPIC_ID, 3, 12, 45, 42, 10, true))),
+        one -> bytes(one.encode()), Report::decode);
   }
 
   private void fetch(String form, boolean binary) {

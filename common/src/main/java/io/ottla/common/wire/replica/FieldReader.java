@@ -50,6 +50,27 @@ final class FieldReader {
     return new String(text);
   }
 
+  /** Reads a partition number. */
+  int index() throws IOException {
+    int index = int32();
+    if (index < 0) {
+      throw new IOException("partition " + index + " is negative");
+    }
+    return index;
+  }
+
+  /** Returns the next bytes without copying them. */
+  ByteBuffer bytes(int length) throws IOException {
+    return ByteBuffer.wrap(bytes, take(length), length).slice();
+  }
+
+  /** Returns a second reader that starts this many bytes further on. */
+  FieldReader skipping(long length) throws IOException {
+    FieldReader ahead = new FieldReader(bytes, at);
+    ahead.take(Math.clamp(length, 0, Integer.MAX_VALUE));
+    return ahead;
+  }
+
   boolean hasMore() {
     return at < bytes.length;
   }
@@ -60,7 +81,7 @@ final class FieldReader {
   }
 
   private int take(int length) throws IOException {
-    if (length > bytes.length - at) {
+    if (length < 0 || length > bytes.length - at) {
       throw new IOException("the header is truncated after " + bytes.length + " bytes");
     }
     at += length;

@@ -33,6 +33,8 @@ public final class ReplicaCalls {
   public static final int PROBE = 9;
   /** The high watermarks and open transactions of the partitions of one leader. Needs metadata level 6. */
   public static final int LOG_ENDS = 10;
+  /** A {@link Report}, which has no response. Needs metadata level 6. */
+  public static final int REPORT = 11;
 
   private ReplicaCalls() {
   }

@@ -136,6 +136,12 @@ public final class LogSegments {
     }
   }
 
+  int unflushedBytes() {
+    synchronized (stateLock) {
+      return view.segments().length == 0 ? 0 : view.activeSize() - durableSize;
+    }
+  }
+
   /** Records that the journal has made the log durable up to the end of the given view. */
   void journaled(LogView upTo) {
     synchronized (stateLock) {

@@ -175,6 +175,11 @@ public final class PartitionLog implements ReplicaLog, AutoCloseable {
     return segments.flush();
   }
 
+  /** Returns whether the unflushed appends are too large for the journal. Never blocks. */
+  public boolean hasLargeTail() {
+    return segments.unflushedBytes() > FlushPlan.SMALL_TAIL_BYTES;
+  }
+
   /** Returns whether the number of unflushed records has reached the topic's {@code flush.messages} limit. */
   public boolean isFlushDue() {
     return logEndOffset() - durableOffset() >= config().flushPolicy().records();

@@ -4,7 +4,10 @@ import io.ottla.broker.replica.LeaderReplica;
 import io.ottla.common.wire.replica.FetchRequest;
 import org.jspecify.annotations.Nullable;
 
-/** One partition of a follower's fetch that waits at the leader for an update or for the replication throttle. */
+/**
+ * One partition of a follower's fetch that waits at the leader for an update or for the replication throttle. If it has
+ * a {@link PushStream}, new records and high watermarks are pushed instead of ending the wait.
+ */
 public final class DelayedFetch {
   private final int follower;
   private final FetchRequest.Partition requested;
@@ -12,6 +15,7 @@ public final class DelayedFetch {
   /** Whether this fetch is queued in its {@link PendingFetchUpdates}. Guarded by that object's monitor. */
   boolean queued;
   private volatile boolean throttled;
+  private volatile @Nullable PushStream stream;
 
   /**
    * @param updates notified when the partition has an update for the follower
@@ -53,18 +57,55 @@ public final class DelayedFetch {
     }
   }
 
-  /** Signals an update that must be sent to the follower immediately. */
+  /** Returns whether the partition's records have been pushed, in which case the response must have none. */
+  public boolean isPushed() {
+    return stream != null;
+  }
+
+  @Nullable
+  PushStream stream() {
+    return stream;
+  }
+
+  void pushTo(PushStream started) {
+    stream = started;
+  }
+
+  void closeStream() {
+    PushStream pushes = stream;
+    if (pushes != null) {
+      pushes.close();
+    }
+  }
+
+  /** Signals an update that must be sent to the follower immediately, in a response. */
   void wake() {
+    closeStream();
     updates.add(this, true);
   }
 
-  /** Signals a new high watermark, which is urgent only if consumers read from the follower. */
-  void onCommit() {
-    updates.add(this, requested.hasReaders());
+  void onAppend(long highWatermark) {
+    PushStream pushes = stream;
+    if (pushes == null) {
+      wake();
+    } else {
+      pushes.onAppend(highWatermark);
+    }
   }
 
-  /** Signals an update that may be sent to the follower after a short delay. */
+  /** Signals a new high watermark, which is urgent only if consumers read from the follower. */
+  void onCommit(long highWatermark) {
+    PushStream pushes = stream;
+    if (pushes == null) {
+      updates.add(this, requested.hasReaders());
+    } else {
+      pushes.onCommit(highWatermark);
+    }
+  }
+
+  /** Signals a new log start offset or removal horizon, which only a response can carry. */
   void wakeSoon() {
-    updates.add(this, false);
+    closeStream();
+    updates.add(this, isPushed());
   }
 }

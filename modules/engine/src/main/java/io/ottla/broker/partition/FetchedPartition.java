@@ -28,6 +28,12 @@ public record FetchedPartition(UUID topicId, int partition, @Nullable ErrorCode 
         -1, null, null, null, null, null);
   }
 
+  /** Returns a result without offsets, to which only records are added. */
+  static FetchedPartition empty(FetchRequest.Partition requested) {
+    return new FetchedPartition(requested.topicId(), requested.partition(), null, requested.currentLeaderEpoch(), -1,
+        -1, null, null, null, null, null);
+  }
+
   FetchedPartition failed(ErrorCode code) {
     return new FetchedPartition(topicId, partition, code, leaderEpoch, -1, -1, null, null, null, null, null);
   }

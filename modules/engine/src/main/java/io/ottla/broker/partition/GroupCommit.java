@@ -2,6 +2,7 @@ package io.ottla.broker.partition;
 
 import io.ottla.broker.log.LogFailedException;
 import io.ottla.broker.log.PartitionLog;
+import io.ottla.common.process.EventLoop;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.LinkedHashMap;
@@ -46,7 +47,8 @@ public final class GroupCommit {
     try {
       dir.store().commit(byLog.keySet(), journaled -> {
         replicas.getFirst().flusher().recordFlushTime(System.nanoTime() - startNanos);
-        journaled.forEach(log -> Objects.requireNonNull(byLog.get(log)).flusher().onDurable());
+        EventLoop.coalescing(
+            () -> journaled.forEach(log -> Objects.requireNonNull(byLog.get(log)).flusher().onDurable()));
       }, log -> Objects.requireNonNull(byLog.get(log)).flusher().flush());
     } catch (LogFailedException e) {
       replicas.stream().filter(LocalReplica::serves).findFirst().ifPresent(any -> any.failed(e));

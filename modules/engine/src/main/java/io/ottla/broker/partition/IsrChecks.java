@@ -63,8 +63,14 @@ public final class IsrChecks {
     idle = false;
   }
 
-  /** The caller must hold the lock. */
-  void propose(LeaderReplica leader) {
+  /** Proposes a follower that may have caught up. The caller must hold the lock. */
+  void onProgress(LeaderReplica leader) {
+    if (leader.maximalIsr().size() < leader.view().state().replicas().size()) {
+      propose(leader);
+    }
+  }
+
+  private void propose(LeaderReplica leader) {
     leader.propose(context.brokers(), context.clock().millis())
         .ifPresent(proposal -> context.isr().accept(replica, proposal));
   }

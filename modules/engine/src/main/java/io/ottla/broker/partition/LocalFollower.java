@@ -6,13 +6,16 @@ import io.ottla.broker.replica.LeaderResponse;
 import io.ottla.broker.replica.ReplicaCopy;
 import io.ottla.common.error.ErrorCode;
 import io.ottla.common.error.OttlaException;
+import io.ottla.common.wire.replica.Push;
+import io.ottla.common.wire.replica.Report;
+import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The follower side of a {@link LocalReplica}: it applies the leader's fetch responses, and decides whether consumers
- * may read from this replica. While the replica does not follow a leader, it ignores all responses.
+ * The follower side of a {@link LocalReplica}: it applies the leader's fetch responses and pushes, and decides whether
+ * consumers may read from this replica. While the replica does not follow a leader, it ignores both.
  */
 public final class LocalFollower {
   /** The logger of the replica's other events. */
@@ -29,6 +32,8 @@ public final class LocalFollower {
   private long readersUntilMs = NO_READERS;
   /** Written under the lock. Unlike the role's state, it survives a leader change. */
   private volatile boolean diverged;
+  /** Sends the reports to the source of the pushes, or is null before a fetch's first push. Guarded by the lock. */
+  private @Nullable Reporter reporter;
 
   LocalFollower(LocalReplica replica, PartitionContext context) {
     this.replica = replica;
@@ -41,6 +46,15 @@ public final class LocalFollower {
       FollowerReplica follower = replica.follower();
       return follower == null || follower.leader() != leaderId ? null : follower.position();
     });
+  }
+
+  /** Records that the request with this sequence number has the current position. The caller must hold the lock. */
+  public void onFetchSent(long requestSeq) {
+    FollowerReplica follower = replica.follower();
+    if (follower != null) {
+      follower.onFetchSent(requestSeq);
+    }
+    reporter = null;
   }
 
   /** Returns whether consumers have recently read from this follower. The caller must hold the lock. */
@@ -57,21 +71,76 @@ public final class LocalFollower {
     });
   }
 
+  /** Like {@link #needsOwnFlush(LeaderResponse)}, for a push. */
+  public boolean needsOwnFlush(Push.Partition part) {
+    return replica.guarded(false, () -> replica.log().appender().mayFlushAsFollower(part.batches()));
+  }
+
   /** Applies a fetch response: appends to, truncates or resets the log. */
   public FollowerStep onFetchResponse(LeaderResponse response) {
+    return apply(response, follower -> {
+      FollowerStep step = follower.onFetchResponse(response);
+      if (step != FollowerStep.STALE) {
+        diverged = follower.matchingEnd() != null;
+      }
+      if (step == FollowerStep.RESET) {
+        LOG.warn("event=replica_missed_removals partition={} topic={} leo={} removalHorizon={} "
+            + "effect=\"the log is copied again\"", replica.id(), replica.topic(),
+            response.fetchOffset(), response.removalHorizon());
+      }
+      return step;
+    });
+  }
+
+  /**
+   * Applies a push, and requests the flush after which it is reported. The caller must not hold the lock.
+   *
+   * @return false if the partition must be fetched again
+   */
+  public boolean onPush(Push.Partition part, Reporter source) {
+    LeaderResponse push = new LeaderResponse(part.leaderEpoch(), part.offset(), part.lastEpoch(), part.highWatermark(),
+        0, null, false, part.batches());
+    FollowerStep step = apply(push, follower -> {
+      FollowerStep applied = follower.onPush(part.fetchSeq(), push);
+      if (applied != FollowerStep.STALE) {
+        reporter = source;
+        diverged = follower.matchingEnd() != null;
+      }
+      return applied;
+    });
+    if (step == FollowerStep.APPENDED) {
+      replica.flusher().flushIfDue();
+    }
+    if (step == FollowerStep.UNCHANGED || (step == FollowerStep.APPENDED && !context.flushBeforeAck())) {
+      report();
+    }
+    return step != FollowerStep.BACK_OFF;
+  }
+
+  /** Reports the durable offset if this follower receives pushes. The caller must not hold the lock. */
+  void report() {
+    Reporter queued = replica.lock().<@Nullable Reporter>call(() -> {
+      FollowerReplica follower = replica.follower();
+      if (reporter == null || follower == null || follower.pushedFetch().isEmpty()) {
+        return null;
+      }
+      FollowerReplica.Position at = follower.position();
+      reporter.add(new Report.Partition(replica.id().topicId(), replica.id().partition(),
+          follower.pushedFetch().getAsLong(), at.durableOffset(), at.highWatermark(), at.logStartOffset(),
+          hasReaders()));
+      return reporter;
+    });
+    if (queued != null) {
+      queued.send();
+    }
+  }
+
+  private FollowerStep apply(LeaderResponse response, Function<FollowerReplica, FollowerStep> change) {
     return replica.guarded(FollowerStep.BACK_OFF, () -> {
       FollowerReplica follower = replica.follower();
       try {
-        FollowerStep step = follower == null ? FollowerStep.STALE : follower.onFetchResponse(response);
+        FollowerStep step = follower == null ? FollowerStep.STALE : change.apply(follower);
         diskFull = false;
-        if (follower != null && step != FollowerStep.STALE) {
-          diverged = follower.matchingEnd() != null;
-        }
-        if (step == FollowerStep.RESET) {
-          LOG.warn("event=replica_missed_removals partition={} topic={} leo={} removalHorizon={} "
-              + "effect=\"the log is copied again\"", replica.id(), replica.topic(),
-              response.fetchOffset(), response.removalHorizon());
-        }
         return step;
       } catch (OttlaException e) {
         boolean full = e.code() == ErrorCode.STORAGE_FULL;

@@ -10,6 +10,7 @@ import io.ottla.broker.log.producer.ProducerCursor;
 import io.ottla.broker.replica.AppendDecision;
 import io.ottla.broker.replica.FetchDecision;
 import io.ottla.broker.replica.FollowerFetch;
+import io.ottla.broker.replica.FollowerReport;
 import io.ottla.broker.replica.LeaderReplica;
 import io.ottla.broker.replica.ReplicaInvariantException;
 import io.ottla.common.disk.DirectoryIo;
@@ -21,7 +22,9 @@ import io.ottla.common.process.EventLoop;
 import io.ottla.common.record.BatchFormat;
 import io.ottla.common.wire.replica.FetchRequest;
 import io.ottla.common.wire.replica.ForwardedMessages.ForwardReadRequest;
+import io.ottla.common.wire.replica.Report;
 import java.nio.ByteBuffer;
+import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.BiFunction;
 import java.util.function.Function;
@@ -270,14 +273,19 @@ public final class Partition {
 
   // ---- followers of this leader
 
-  /** Records a follower's position and returns this partition's result, or null if the fetch must wait for records. */
-  public @Nullable FetchedPartition fetch(FetchRequest request, FetchRequest.Partition requested, DelayedFetch fetch) {
+  /**
+   * Records a follower's position and returns this partition's result, or null if the fetch waits.
+   *
+   * @param pusher pushes the partition's records if the follower keeps up, or is null
+   */
+  public @Nullable FetchedPartition fetch(FetchRequest request, DelayedFetch fetch, @Nullable Pusher pusher) {
+    FetchRequest.Partition requested = fetch.requested();
     return replica.lock().<@Nullable FetchedPartition>unlessStalled(DirectoryIo.SHORT_STALL_MS,
-        () -> fetchLocked(request, requested, fetch), () -> FetchedPartition.failed(requested, ErrorCode.BUSY));
+        () -> fetchLocked(request, fetch, pusher), () -> FetchedPartition.failed(requested, ErrorCode.BUSY));
   }
 
-  private @Nullable FetchedPartition fetchLocked(FetchRequest request, FetchRequest.Partition requested,
-      DelayedFetch fetch) {
+  private @Nullable FetchedPartition fetchLocked(FetchRequest request, DelayedFetch fetch, @Nullable Pusher pusher) {
+    FetchRequest.Partition requested = fetch.requested();
     return replica.guarded(FetchedPartition.failed(requested, ErrorCode.STORAGE_ERROR), () -> {
       LeaderReplica leader = replica.leader();
       if (leader == null) {
@@ -311,21 +319,18 @@ public final class Partition {
           }
           yield fetched(leader, requested, null, end);
         }
-        case FetchDecision.Serve(long from) -> {
-          if (leader.maximalIsr().size() < leader.view().state().replicas().size()) {
-            replica.isr().propose(leader);
-            if (!leader.maximalIsr().contains(request.brokerId())) {
-              yield fetchOutsideIsr(leader, position, fetch);
-            }
-          }
-          yield log.logEndOffset() > from ? fetched(leader, requested, null, null) : delay(leader, fetch);
+        case FetchDecision.Serve _ -> {
+          replica.isr().onProgress(leader);
+          yield leader.maximalIsr().contains(request.brokerId()) ? serve(leader, position, fetch, pusher)
+              : fetchOutsideIsr(leader, position, fetch, pusher);
         }
       };
     });
   }
 
   /** Tells a follower that is being added or rebuilt where its copy ends, and delays its fetches below that end. */
-  private @Nullable FetchedPartition fetchOutsideIsr(LeaderReplica leader, FollowerFetch position, DelayedFetch fetch) {
+  private @Nullable FetchedPartition fetchOutsideIsr(LeaderReplica leader, FollowerFetch position, DelayedFetch fetch,
+      @Nullable Pusher pusher) {
     long from = position.fetchOffset();
     Long knownEnd = fetch.requested().copyEnd();
     Long end = leader.copies().onFetch(position, knownEnd, leader.newCopyEnd(position), context.clock().millis());
@@ -337,22 +342,63 @@ public final class Partition {
       replica.waiters().add(fetch);
       return null;
     }
-    return log.logEndOffset() > from ? fetched(leader, fetch.requested(), null, null) : delay(leader, fetch);
+    return serve(leader, position, fetch, pusher);
   }
 
-  private @Nullable FetchedPartition delay(LeaderReplica leader, DelayedFetch fetch) {
-    replica.waiters().add(fetch);
+  private @Nullable FetchedPartition serve(LeaderReplica leader, FollowerFetch position, DelayedFetch fetch,
+      @Nullable Pusher pusher) {
     FetchRequest.Partition requested = fetch.requested();
-    if (replica.highWatermark() > requested.knownHighWatermark()) {
-      fetch.onCommit();
-    } else if (leader.sharedStart() > requested.logStartOffset()
-        || requested.lacksRemovalHorizon(log.deletion().removalHorizon())) {
+    boolean lacksHorizon = requested.lacksRemovalHorizon(log.deletion().removalHorizon());
+    boolean hasRecords = log.logEndOffset() > position.fetchOffset();
+    if (pusher != null && !lacksHorizon && leader.mayPush(position)) {
+      fetch.pushTo(new PushStream(this, fetch, pusher, position));
+    } else if (hasRecords) {
+      return fetched(leader, requested, null, null);
+    }
+    replica.waiters().add(fetch);
+    if (hasRecords) {
+      fetch.onAppend(replica.highWatermark());
+    } else if (replica.highWatermark() > requested.knownHighWatermark()) {
+      fetch.onCommit(replica.highWatermark());
+    } else if (leader.sharedStart() > requested.logStartOffset() || lacksHorizon) {
       fetch.wakeSoon();
     }
     return null;
   }
 
+  /** Records a follower's progress in its pushes. A report that finds the disk stalled counts as lost. */
+  public void onReport(Report from, Report.Partition part) {
+    FollowerReport report = new FollowerReport(from.brokerId(), from.brokerEpoch(), part.fetchSeq(),
+        part.durableOffset(), part.logStartOffset());
+    apply(report, () -> replica.waiters().onReport(report, part), () -> {});
+  }
+
+  /**
+   * Repeats the position at which a fetch's pushes started, which shows that the follower is still present. Ends the
+   * pushes if the leader no longer accepts the follower's reports.
+   */
+  public void revalidate(DelayedFetch fetch, long brokerEpoch) {
+    FollowerFetch start = Objects.requireNonNull(fetch.stream()).start();
+    apply(new FollowerReport(start.brokerId(), brokerEpoch, start.requestSeq(), start.durableOffset(),
+        start.logStartOffset()), () -> {}, fetch::wake);
+  }
+
+  private void apply(FollowerReport report, Runnable onAccepted, Runnable onIgnored) {
+    replica.lock().tryRun(() -> replica.guarded(false, () -> {
+      LeaderReplica leader = replica.leader();
+      if (leader == null || !leader.onReport(report, context.brokers(), context.clock().millis())) {
+        onIgnored.run();
+        return false;
+      }
+      onAccepted.run();
+      replica.settle();
+      replica.isr().onProgress(leader);
+      return true;
+    }));
+  }
+
   public void remove(DelayedFetch fetch) {
+    fetch.closeStream();
     replica.lock().runOrDefer(() -> replica.waiters().remove(fetch));
   }
 

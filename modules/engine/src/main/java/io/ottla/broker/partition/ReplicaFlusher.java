@@ -50,7 +50,7 @@ public final class ReplicaFlusher {
     }
     try {
       flush.run();
-      replica.lock().run(() -> {
+      boolean leads = replica.lock().call(() -> {
         LeaderReplica leader = replica.leader();
         if (leader == null) {
           replica.releaseLastAppend();
@@ -58,7 +58,11 @@ public final class ReplicaFlusher {
           leader.onFlushed();
           replica.settle();
         }
+        return leader != null;
       });
+      if (!leads) {
+        replica.following().report();
+      }
     } catch (LogFailedException e) {
       replica.failed(e);
     } catch (ReplicaInvariantException e) {

@@ -1,10 +1,12 @@
 package io.ottla.broker.partition;
 
 import io.ottla.broker.replica.AckState;
+import io.ottla.broker.replica.FollowerReport;
 import io.ottla.broker.replica.LeaderReplica;
 import io.ottla.broker.replica.PartitionReplica;
 import io.ottla.common.error.ErrorCode;
 import io.ottla.common.process.NodeThreads;
+import io.ottla.common.wire.replica.Report;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -86,6 +88,16 @@ final class Waiters {
     }
   }
 
+  /** Passes an accepted report to the follower's stream. */
+  synchronized void onReport(FollowerReport report, Report.Partition part) {
+    for (DelayedFetch fetch : fetches) {
+      PushStream stream = fetch.stream();
+      if (stream != null) {
+        stream.onReport(report, part);
+      }
+    }
+  }
+
   /** Completes the waiting fetches after a short delay, so that the followers learn a new removal horizon. */
   synchronized void wakeFetchesSoon() {
     fetches.forEach(DelayedFetch::wakeSoon);
@@ -116,13 +128,14 @@ final class Waiters {
     settle(leaderAcks);
     settle(allAcks);
     settleDeletions();
-    boolean committed = replica.highWatermark() > highWatermark;
-    if (newLogEndOffset > logEndOffset) {
-      fetches.forEach(DelayedFetch::wake);
-    } else if (committed) {
-      fetches.forEach(DelayedFetch::onCommit);
-    } else if (newLogStartOffset > logStartOffset) {
+    if (newLogStartOffset > logStartOffset) {
       fetches.forEach(DelayedFetch::wakeSoon);
+    }
+    long committed = replica.highWatermark();
+    if (newLogEndOffset > logEndOffset) {
+      fetches.forEach(fetch -> fetch.onAppend(committed));
+    } else if (committed > highWatermark) {
+      fetches.forEach(fetch -> fetch.onCommit(committed));
     }
     for (int i = 0; i < throttled.size(); i++) {
       throttled.get(i).wakeUnlessThrottledBy(replica.leader());
@@ -131,7 +144,7 @@ final class Waiters {
     settle(uncommitted, replica.highWatermark());
     logStartOffset = newLogStartOffset;
     logEndOffset = newLogEndOffset;
-    highWatermark = replica.highWatermark();
+    highWatermark = committed;
   }
 
   private void settleDeletions() {

@@ -81,6 +81,13 @@ public final class FollowerCopies {
     return copy.end;
   }
 
+  void onReport(int follower, long offset, long nowMs) {
+    Copy copy = copies.get(follower);
+    if (copy != null) {
+      copy.onFetch(offset, nowMs);
+    }
+  }
+
   /** Records the size of a response's records, which count as copied when the follower's offset has advanced. */
   public void onSent(int follower, int bytes) {
     Copy copy = copies.get(follower);

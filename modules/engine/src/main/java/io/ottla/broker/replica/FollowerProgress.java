@@ -5,7 +5,7 @@ import java.util.UUID;
 /**
  * The leader's record of one follower's replication progress in one leader epoch. An instance is tied to one broker
  * epoch and one log incarnation, so that a log re-created by the same process does not inherit the progress of the old
- * log.
+ * log. Lag is measured by the durable offset, because a follower whose flush hangs can still receive records.
  */
 final class FollowerProgress {
   private final long brokerEpoch;
@@ -16,7 +16,10 @@ final class FollowerProgress {
   private long logStartOffset;
   private long caughtUpAtMs;
   private long fetchedAtMs;
-  private long leaderEndAtFetch = Long.MAX_VALUE;
+  /** The leader's log end offset at {@link #targetAtMs}. A follower that reaches it was caught up at that time. */
+  private long target = Long.MAX_VALUE;
+  private long targetAtMs;
+  private boolean keepsUp;
 
   FollowerProgress(FollowerFetch first, long caughtUpAtMs) {
     this.brokerEpoch = first.brokerEpoch();
@@ -40,14 +43,48 @@ final class FollowerProgress {
     fetchOffset = fetch.fetchOffset();
     durableOffset = Math.min(fetch.durableOffset(), fetch.fetchOffset());
     logStartOffset = fetch.logStartOffset();
-    if (fetchOffset >= leaderEndOffset) {
-      caughtUpAtMs = Math.max(caughtUpAtMs, nowMs);
-    } else if (fetchOffset >= leaderEndAtFetch) {
-      caughtUpAtMs = Math.max(caughtUpAtMs, fetchedAtMs);
-    }
-    leaderEndAtFetch = leaderEndOffset;
     fetchedAtMs = nowMs;
+    keepsUp = checkTarget(leaderEndOffset, nowMs);
+    setTarget(leaderEndOffset, nowMs);
     return !wentBack;
+  }
+
+  /**
+   * Applies a report, which may be late or repeated. The target stays until the follower has reached it, because more
+   * pushes are in flight at each report.
+   */
+  void update(FollowerReport report, long leaderEndOffset, long nowMs) {
+    durableOffset = Math.max(durableOffset, report.durableOffset());
+    fetchOffset = Math.max(fetchOffset, durableOffset);
+    logStartOffset = Math.max(logStartOffset, report.logStartOffset());
+    fetchedAtMs = nowMs;
+    if (checkTarget(leaderEndOffset, nowMs)) {
+      setTarget(leaderEndOffset, nowMs);
+    }
+  }
+
+  /** Returns whether the follower has reached the target or the log end, and records when it was last caught up. */
+  private boolean checkTarget(long leaderEndOffset, long nowMs) {
+    boolean reached = durableOffset >= Math.min(target, leaderEndOffset);
+    if (reached) {
+      markCaughtUpAt(durableOffset >= leaderEndOffset ? nowMs : targetAtMs);
+    }
+    return reached;
+  }
+
+  private void setTarget(long leaderEndOffset, long nowMs) {
+    target = leaderEndOffset;
+    targetAtMs = nowMs;
+  }
+
+  /** Returns whether the newest fetch is the one from this process with this sequence number. */
+  boolean isAtFetch(long fetchBrokerEpoch, long fetchSeq) {
+    return brokerEpoch == fetchBrokerEpoch && requestSeq == fetchSeq;
+  }
+
+  /** Returns whether the newest fetch has reached the log end offset that the leader had at the previous one. */
+  boolean keepsUp() {
+    return keepsUp;
   }
 
   /** Treats the follower as caught up until {@code nowMs}, so that earlier time does not count as lag. */
@@ -56,7 +93,7 @@ final class FollowerProgress {
   }
 
   boolean isCaughtUp(long leaderEndOffset, long nowMs, long lagMaxMs) {
-    return fetchOffset >= leaderEndOffset || nowMs - caughtUpAtMs <= lagMaxMs;
+    return durableOffset >= leaderEndOffset || nowMs - caughtUpAtMs <= lagMaxMs;
   }
 
   long fetchedAtMs() {

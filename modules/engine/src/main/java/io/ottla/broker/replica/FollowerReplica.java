@@ -9,6 +9,7 @@ import io.ottla.broker.replica.port.ReplicaAlarms.Kind;
 import io.ottla.common.error.ErrorCode;
 import io.ottla.common.error.OttlaException;
 import java.util.Objects;
+import java.util.OptionalLong;
 import java.util.UUID;
 import org.jspecify.annotations.Nullable;
 
@@ -29,6 +30,7 @@ import org.jspecify.annotations.Nullable;
 public non-sealed class FollowerReplica implements ReplicaRole {
   /** After this many passes, a transfer starts again, which limits its staged files. */
   private static final int MAX_PASSES = 16;
+  private static final long NO_FETCH = -1;
 
   private final ReplicaLog log;
   private final HighWatermark highWatermark;
@@ -43,6 +45,8 @@ public non-sealed class FollowerReplica implements ReplicaRole {
   /** Whether this role has reset the log to an offset above 0. */
   private boolean hasSkipped;
   private @Nullable Long matchingEnd;
+  /** The request whose pushes this follower accepts. The log only grows while this stays the same. */
+  private long pushedFetch = NO_FETCH;
 
   /**
    * A reset that waits for the leader's producer state.
@@ -136,6 +140,7 @@ public non-sealed class FollowerReplica implements ReplicaRole {
    *     which case the caller fetches again later
    */
   public FollowerStep onFetchResponse(LeaderResponse response) {
+    pushedFetch = NO_FETCH;
     if (!isForThisState(response) || !Objects.equals(response.producers(), cursor())) {
       return FollowerStep.STALE;
     }
@@ -162,13 +167,59 @@ public non-sealed class FollowerReplica implements ReplicaRole {
     if (skipsUploadedRecords()) {
       return reset(response.logStartOffset(), response, FollowerStep.TRUNCATED);
     }
-    followHorizon(response.removalHorizon());
+    return extend(response, response.removalHorizon());
+  }
+
+  private FollowerStep extend(LeaderResponse response, long horizon) {
+    followHorizon(horizon);
     boolean records = response.batches().hasRemaining();
     if (records) {
       append(response);
     }
     followOffsets(response);
     return records ? FollowerStep.APPENDED : FollowerStep.UNCHANGED;
+  }
+
+  /** Records that the request with this sequence number has the current {@link #position}. */
+  public void onFetchSent(long requestSeq) {
+    pushedFetch = requestSeq;
+  }
+
+  /** Returns the sequence number of the request whose pushes this follower accepts and confirms, if there is one. */
+  public OptionalLong pushedFetch() {
+    return pushedFetch == NO_FETCH ? OptionalLong.empty() : OptionalLong.of(pushedFetch);
+  }
+
+  /**
+   * Applies a push, which can only append records and advance the high watermark.
+   *
+   * @return {@link FollowerStep#BACK_OFF} if the follower must fetch again, and accepts no push until then
+   * @throws OttlaException like {@link #onFetchResponse}, in which case the follower must also fetch again
+   */
+  public FollowerStep onPush(long fetchSeq, LeaderResponse push) {
+    if (!isAwaited(fetchSeq, push)) {
+      return FollowerStep.STALE;
+    }
+    long awaited = pushedFetch;
+    pushedFetch = NO_FETCH;
+    if (!continuesLog(push) || matchingEnd != null || transfer != null || missedRemovals(leaderHorizon)
+        || skipsUploadedRecords()) {
+      return FollowerStep.BACK_OFF;
+    }
+    matchesLeader = true;
+    FollowerStep step = extend(push, leaderHorizon);
+    pushedFetch = awaited;
+    return step;
+  }
+
+  /** Returns whether a push belongs to the last request. Tests override this method to inject a bug. */
+  boolean isAwaited(long fetchSeq, LeaderResponse push) {
+    return fetchSeq == pushedFetch && push.leaderEpoch() == leaderEpoch();
+  }
+
+  /** After a failover, a log can have other records up to the same offset, so the last epoch must match too. */
+  private boolean continuesLog(LeaderResponse response) {
+    return response.fetchOffset() == log.logEndOffset() && response.lastFetchedEpoch() == log.lastEpoch();
   }
 
   /** Returns whether a response may truncate or reset the log, or move its start offset or removal horizon. */
@@ -302,8 +353,7 @@ public non-sealed class FollowerReplica implements ReplicaRole {
    * replicated.
    */
   boolean isForThisState(LeaderResponse response) {
-    return response.leaderEpoch() == leaderEpoch() && response.fetchOffset() == log.logEndOffset()
-        && response.lastFetchedEpoch() == log.lastEpoch();
+    return response.leaderEpoch() == leaderEpoch() && continuesLog(response);
   }
 
   /**

@@ -1,6 +1,6 @@
 package io.ottla.broker.replica;
 
-/** The effect of a fetch response on a follower. */
+/** The effect of a fetch response or a push on a follower. */
 public enum FollowerStep {
   /** The response refers to an earlier leader epoch or log position and was ignored. */
   STALE,

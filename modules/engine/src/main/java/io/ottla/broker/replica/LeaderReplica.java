@@ -222,6 +222,43 @@ public non-sealed class LeaderReplica implements ReplicaRole {
   }
 
   /**
+   * Returns whether the records after an accepted fetch may be pushed. A follower outside the ISR also gets pushes once
+   * it keeps up, because it could not reach the high watermark of a busy partition otherwise. A follower with unflushed
+   * records gets none, which bounds those records.
+   */
+  public boolean mayPush(FollowerFetch fetch) {
+    FollowerProgress progress = followers.get(fetch.brokerId());
+    return progress != null && progress.isAtFetch(fetch.brokerEpoch(), fetch.requestSeq())
+        && fetch.durableOffset() >= fetch.fetchOffset() && fetch.logStartOffset() >= sharedStart()
+        && (progress.keepsUp() || isr.maximal().contains(fetch.brokerId()));
+  }
+
+  /**
+   * Records a follower's progress in its pushes, which may advance the high watermark.
+   *
+   * @return false if the report was ignored, because it does not continue the follower's newest accepted fetch
+   */
+  public boolean onReport(FollowerReport report, BrokerStates brokers, long nowMs) {
+    int follower = report.brokerId();
+    FollowerProgress progress = followers.get(follower);
+    long end = context.log().logEndOffset();
+    if (progress == null || !continuesFetch(report, progress) || !view.isReplica(follower)
+        || report.brokerEpoch() < brokers.brokerEpoch(follower) || report.durableOffset() > end) {
+      return false;
+    }
+    progress.update(report, end, nowMs);
+    leases.onFetch(follower, progress.fetchOffset(), end - progress.fetchOffset(), nowMs);
+    copies.onReport(follower, progress.fetchOffset(), nowMs);
+    advanceHighWatermark();
+    return true;
+  }
+
+  /** Only that fetch has shown that the follower's log is a prefix of this one. Tests override this to inject a bug. */
+  boolean continuesFetch(FollowerReport report, FollowerProgress progress) {
+    return progress.isAtFetch(report.brokerEpoch(), report.fetchSeq());
+  }
+
+  /**
    * Handles the diverging fetch of a follower that has committed records which this log lacks. An earlier leader may
    * have committed any record before this leader epoch, whatever the high watermark is.
    *
@@ -338,7 +375,7 @@ public non-sealed class LeaderReplica implements ReplicaRole {
    */
   public void onFetchWaited(int follower, long atMs) {
     FollowerProgress progress = followers.get(follower);
-    if (progress != null && progress.fetchOffset() >= context.log().logEndOffset()) {
+    if (progress != null && progress.durableOffset() >= context.log().logEndOffset()) {
       progress.markCaughtUpAt(atMs);
     }
   }
@@ -503,7 +540,7 @@ public non-sealed class LeaderReplica implements ReplicaRole {
     for (int replica : view.state().replicas()) {
       if (replica != context.brokerId()) {
         FollowerProgress progress = followers.get(replica);
-        slowest = Math.min(slowest, progress == null ? leaderEpochStart : progress.fetchOffset());
+        slowest = Math.min(slowest, progress == null ? leaderEpochStart : progress.durableOffset());
       }
     }
     return end - slowest;

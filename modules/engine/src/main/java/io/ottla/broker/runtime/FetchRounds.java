@@ -42,7 +42,7 @@ import org.slf4j.LoggerFactory;
 /**
  * The follower's side of the fetch protocol with one leader. Each round sends a request, appends the returned records
  * and flushes them; the next request reports the new durable offsets. A partition with an error backs off individually
- * and does not delay the other partitions.
+ * and does not delay the other partitions. A partition whose records the leader pushes is in no response.
  *
  * <p>A partition can move to another fetcher of the same leader at any time. A fetcher therefore reads or changes a
  * replica only after it has checked, under the replica's lock, that it still has the partition. All requests that carry
@@ -85,34 +85,9 @@ final class FetchRounds {
   private final DirectoryWrites writes = new DirectoryWrites();
 
   /** One partition of a response. */
-  private record Received(Followed followed, LeaderResponse response, @Nullable Long copyEnd) {
+  record Received(Followed followed, LeaderResponse response, @Nullable Long copyEnd) {
     boolean needsOwnFlush() {
       return followed.replica.following().needsOwnFlush(response);
-    }
-  }
-
-  /** A response that has been received but not applied yet. */
-  final class Unapplied {
-    private final List<Received> plain = new ArrayList<>();
-    private final List<Received> flushing = new ArrayList<>();
-
-    private Unapplied(List<Received> received) {
-      received.forEach(one -> (one.needsOwnFlush() ? flushing : plain).add(one));
-    }
-
-    /** Returns whether {@link #append} will wait for the disk. */
-    boolean needsOwnFlushes() {
-      return !flushing.isEmpty();
-    }
-
-    /** See {@link FetchRounds#append}. The partitions that flush their own files are applied concurrently. */
-    List<LocalReplica> append() {
-      List<LocalReplica> appended = Collections.synchronizedList(new ArrayList<>());
-      plain.forEach(one -> apply(one, appended));
-      if (needsOwnFlushes()) {
-        flushing.getFirst().followed().replica.dir().store().concurrently(flushing, one -> apply(one, appended));
-      }
-      return appended;
     }
   }
 
@@ -143,6 +118,15 @@ final class FetchRounds {
 
   void remove(TopicIdPartition id) {
     partitions.remove(id);
+  }
+
+  /** Includes a partition in the next request, although the leader has not responded for it. Thread-safe. */
+  void fetchAgain(TopicIdPartition id) {
+    Followed followed = partitions.get(id);
+    if (followed != null) {
+      followed.rejectedPush = true;
+      added.add(id);
+    }
   }
 
   /**
@@ -187,7 +171,7 @@ final class FetchRounds {
    */
   private boolean addIfDue(TopicIdPartition id, long seq, long nowMs, List<FetchRequest.Partition> parts) {
     Followed followed = partitions.get(id);
-    if (followed == null || followed.isKnownToBeDurable()) {
+    if (followed == null || (followed.isKnownToBeDurable() && !followed.rejectedPush)) {
       return true;
     }
     if (followed.dueMs > nowMs || seq <= followed.addedAtSeq) {
@@ -199,11 +183,11 @@ final class FetchRounds {
     };
     return writes.isWriting(followed.replica.dir())
         ? retryLater.get()
-        : followed.replica.lock().unlessStalled(DirectoryIo.SHORT_STALL_MS, () -> addToRequest(followed, parts),
+        : followed.replica.lock().unlessStalled(DirectoryIo.SHORT_STALL_MS, () -> addToRequest(followed, seq, parts),
             retryLater);
   }
 
-  private boolean addToRequest(Followed followed, List<FetchRequest.Partition> parts) {
+  private boolean addToRequest(Followed followed, long seq, List<FetchRequest.Partition> parts) {
     TopicIdPartition id = followed.replica.id();
     FollowerReplica.Position at = has(followed) ? followed.replica.following().positionFor(leaderId) : null;
     if (at == null) {
@@ -211,6 +195,8 @@ final class FetchRounds {
       return true;
     }
     followed.requested = at;
+    followed.rejectedPush = false;
+    followed.replica.following().onFetchSent(seq);
     ProducerCursor page = at.producers();
     Long copyEnd = followed.replica.following().copyEnd();
     if (copyEnd != null && at.fetchOffset() < copyEnd) {
@@ -280,12 +266,24 @@ final class FetchRounds {
    * to {@link #flush} before the next request.
    */
   List<LocalReplica> append(LeaderFetchCalls.Reply reply) {
-    return prepare(reply).append();
+    return append(receive(reply));
   }
 
-  /** Does the first half of {@link #append}, which writes no files. */
-  Unapplied prepare(LeaderFetchCalls.Reply reply) {
-    return new Unapplied(receive(reply));
+  /** Applies the result of {@link #receive}. The partitions that flush their own files are applied concurrently. */
+  List<LocalReplica> append(List<Received> received) {
+    List<LocalReplica> appended = Collections.synchronizedList(new ArrayList<>());
+    List<Received> flushing = new ArrayList<>();
+    for (Received one : received) {
+      if (one.needsOwnFlush()) {
+        flushing.add(one);
+      } else {
+        apply(one, appended);
+      }
+    }
+    if (!flushing.isEmpty()) {
+      flushing.getFirst().followed().replica.dir().store().concurrently(flushing, one -> apply(one, appended));
+    }
+    return appended;
   }
 
   /**
@@ -300,14 +298,14 @@ final class FetchRounds {
     Map<LogDir, Runnable> tasks = new LinkedHashMap<>();
     byDir.forEach((dir, received) -> {
       if (!writes.isWriting(dir)) {
-        tasks.put(dir, () -> flush(new Unapplied(received).append()));
+        tasks.put(dir, () -> flush(append(received)));
       }
     });
     writes.run(tasks);
   }
 
   /** Splits a response into its partitions, and marks each of them for inclusion in a later request. */
-  private List<Received> receive(LeaderFetchCalls.Reply reply) {
+  List<Received> receive(LeaderFetchCalls.Reply reply) {
     respondedMs = services.clock().millis();
     Integer copyBytes = reply.header().copyBytes();
     if (copyBytes != null) {
@@ -395,6 +393,7 @@ final class FetchRounds {
     private final long addedAtSeq;
     private final FetchBackoff backoff = new FetchBackoff();
     private volatile long dueMs = Long.MIN_VALUE;
+    private volatile boolean rejectedPush;
     /** The position last sent to the leader, or null once the leader has responded for this partition. */
     private FollowerReplica.@Nullable Position requested;
 
@@ -404,8 +403,8 @@ final class FetchRounds {
     }
 
     /**
-     * Returns whether the position sent to the leader reports the whole log as durable. If so, the position cannot
-     * change until the leader responds.
+     * Returns whether the position sent to the leader reports the whole log as durable. If so, only pushes change the
+     * position until the leader responds, and they have their own reports.
      */
     boolean isKnownToBeDurable() {
       FollowerReplica.Position at = requested;

@@ -5,6 +5,8 @@ import io.ottla.broker.partition.FetchRotation;
 import io.ottla.broker.partition.FetchedPartition;
 import io.ottla.broker.partition.Partition;
 import io.ottla.broker.partition.PendingFetchUpdates;
+import io.ottla.broker.partition.PushSink;
+import io.ottla.broker.partition.Pusher;
 import io.ottla.common.error.ErrorCode;
 import io.ottla.common.id.TopicIdPartition;
 import io.ottla.common.memory.HeldMemory;
@@ -14,10 +16,12 @@ import io.ottla.common.wire.replica.FetchRequest;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Supplier;
@@ -30,6 +34,9 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>A partition that waits for the replication throttle stays in the session and is omitted from responses. The
  * throttle only shortens a request's wait, so it never delays the other partitions.
+ *
+ * <p>A partition whose follower keeps up also stays in the session, while the {@link Pusher} sends its records. After
+ * its pushes have ended, it gets one ordinary response, which resolves whatever has ended them.
  *
  * <p>The session handles one request at a time, but may be closed concurrently.
  */
@@ -47,12 +54,29 @@ final class FetchSession {
   private final BrokerThrottle throttle;
   /** The subset of {@link #waiting} that waits for the throttle. */
   private final ThrottledPartitions throttled = new ThrottledPartitions();
+  /** The partitions whose pushes have ended, until the follower requests them again. */
+  private final Set<TopicIdPartition> pushesEnded = new HashSet<>();
+  private final @Nullable Pusher pusher;
   private long refreshedMs;
   private long brokerEpoch;
   private int nextRound = 1;
   private boolean closed;
 
-  private record PartitionResult(FetchRequest.Partition requested, FetchedPartition part, boolean throttled) {}
+  private enum Records {
+    AVAILABLE,
+    THROTTLED,
+    PUSHED
+  }
+
+  private record PartitionResult(FetchRequest.Partition requested, FetchedPartition part, Records records) {
+    boolean throttled() {
+      return records == Records.THROTTLED;
+    }
+
+    boolean mayHaveRecords() {
+      return part.error() == null && records != Records.PUSHED;
+    }
+  }
 
   private record Sent(Partition partition, int bytes) {}
 
@@ -60,9 +84,11 @@ final class FetchSession {
 
   /**
    * @param served the counter, shared by all sessions, that assigns the sequence numbers for {@link FetchRotation}
+   * @param pusher null if the session does not push
    */
   FetchSession(HostedPartitions partitions, MonotonicClock clock, AtomicLong served, EventLoop loop,
-      BrokerThrottle throttle) {
+      BrokerThrottle throttle, @Nullable Pusher pusher) {
+    this.pusher = pusher;
     this.throttle = throttle;
     this.loop = loop;
     this.updates = new PendingFetchUpdates(loop);
@@ -75,6 +101,20 @@ final class FetchSession {
   /** Returns whether the session is open and {@code round} is the expected request number, and advances that number. */
   synchronized boolean isNext(int round) {
     return !closed && round == nextRound++;
+  }
+
+  /**
+   * Prepares the pushes for the next request, whose size limit is their window.
+   *
+   * @param sink the request's connection, or null if it takes no pushes
+   * @return false if the follower must start a new session, because this one cannot push as it should
+   */
+  boolean continuePushes(FetchRequest request, @Nullable PushSink sink) {
+    if (pusher == null || sink == null) {
+      return pusher == null && sink == null;
+    }
+    pusher.onRequest(sink, request.maxBytes());
+    return !pusher.isStalled();
   }
 
   /** Returns the response to a request whose session does not exist or has been closed. */
@@ -128,7 +168,11 @@ final class FetchSession {
     for (DelayedFetch fetch : updates.take()) {
       if (waiting.remove(id(fetch.requested()), fetch)) {
         throttled.remove(id(fetch.requested()));
-        results.add(new PartitionResult(fetch.requested(), collect(fetch), false));
+        results.add(new PartitionResult(fetch.requested(), collect(fetch),
+            fetch.isPushed() ? Records.PUSHED : Records.AVAILABLE));
+        if (fetch.isPushed()) {
+          pushesEnded.add(id(fetch.requested()));
+        }
       }
     }
     if (!closed && throttleWaitMs(request) == 0) {
@@ -143,7 +187,7 @@ final class FetchSession {
       DelayedFetch fetch = Objects.requireNonNull(waiting.remove(throttled.removeFirst()));
       Partition hosted = hosted(fetch.requested());
       left -= hosted == null ? 0 : Math.min(fetch.requested().maxBytes(), hosted.replica().log().sizeInBytes());
-      results.add(new PartitionResult(fetch.requested(), collect(fetch), true));
+      results.add(new PartitionResult(fetch.requested(), collect(fetch), Records.THROTTLED));
     }
   }
 
@@ -158,11 +202,19 @@ final class FetchSession {
     }
     refreshedMs = nowMs;
     brokerEpoch = request.brokerEpoch();
+    pushesEnded.clear(); // it may have deleted partitions
     if (waiting.isEmpty()) {
       return request.partitions();
     }
     Map<TopicIdPartition, FetchRequest.Partition> all = new LinkedHashMap<>();
-    waiting.forEach((id, fetch) -> all.put(id, fetch.requested()));
+    waiting.forEach((id, fetch) -> {
+      Partition hosted = fetch.isPushed() ? partitions.get(id) : null;
+      if (hosted == null) {
+        all.put(id, fetch.requested());
+      } else {
+        hosted.revalidate(fetch, request.brokerEpoch()); // the stored position is outdated
+      }
+    });
     request.partitions().forEach(requested -> all.put(id(requested), requested));
     return new ArrayList<>(all.values());
   }
@@ -172,7 +224,7 @@ final class FetchSession {
     for (FetchRequest.Partition requested : requested(request)) {
       FetchedPartition part = begin(request, requested);
       if (part != null) {
-        results.add(new PartitionResult(requested, part, false));
+        results.add(new PartitionResult(requested, part, Records.AVAILABLE));
       }
     }
   }
@@ -193,7 +245,9 @@ final class FetchSession {
       hosted.remove(before);
     }
     DelayedFetch fetch = new DelayedFetch(request.brokerId(), requested, updates);
-    FetchedPartition part = closed ? unknown(requested) : hosted.fetch(request, requested, fetch);
+    // A follower requests a waiting partition again if it has rejected a push or has unflushed records.
+    boolean mayPush = !pushesEnded.remove(id(requested)) && before == null;
+    FetchedPartition part = closed ? unknown(requested) : hosted.fetch(request, fetch, mayPush ? pusher : null);
     if (part == null) {
       waiting.put(id(requested), fetch);
       if (fetch.isThrottled()) {
@@ -235,7 +289,7 @@ final class FetchSession {
 
   private @Nullable Partition firstWithRecords(List<PartitionResult> results) {
     for (PartitionResult result : results) {
-      Partition hosted = result.part().error() == null ? hosted(result.requested()) : null;
+      Partition hosted = result.mayHaveRecords() ? hosted(result.requested()) : null;
       if (hosted != null && hosted.hasRecords(result.part(), result.requested().fetchOffset())) {
         return hosted;
       }
@@ -257,7 +311,7 @@ final class FetchSession {
     for (PartitionResult result : inRotation(request.brokerId(), results)) {
       FetchRequest.Partition requested = result.requested();
       FetchedPartition part = result.part();
-      Partition hosted = part.error() == null ? hosted(requested) : null;
+      Partition hosted = result.mayHaveRecords() ? hosted(requested) : null;
       int left = result.throttled() ? Math.min(limit - bytes, copyLimit - copyBytes) : limit - bytes;
       if (hosted != null && left > 0 && (bytes == 0 || clock.millis() < readUntilMs)) {
         long upTo = result.throttled() ? Objects.requireNonNull(requested.copyEnd()) : Long.MAX_VALUE;

@@ -5,17 +5,15 @@ import io.ottla.common.id.TopicIdPartition;
 import io.ottla.common.memory.HeldMemory;
 import io.ottla.common.memory.MemoryUse;
 import io.ottla.common.metadata.Endpoint;
-import io.ottla.common.process.EventLoop;
-import io.ottla.common.process.EventLoop.Phase;
 import io.ottla.common.process.NodeThreads;
 import io.ottla.common.wire.replica.FetchRequest;
-import io.ottla.common.wire.replica.FetchResponse;
 import java.time.Duration;
 import java.util.Collection;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CancellationException;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ExecutionException;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 import java.util.function.IntSupplier;
@@ -25,8 +23,6 @@ import org.slf4j.LoggerFactory;
 
 /**
  * A replica fetcher for one leader. It runs {@link FetchRounds} with one request at a time on a platform thread.
- * While responses are small and the disk is fast, the rounds continue in the {@link EventLoop}, and the thread sleeps
- * until a round needs it.
  */
 final class FetcherLoop implements AutoCloseable {
 
@@ -34,7 +30,6 @@ final class FetcherLoop implements AutoCloseable {
   private static final int RESPONSE_GRACE_MS = 1_500;
 
   private final int leaderId;
-  private final boolean usesEventLoop;
   private final FetchServices services;
   private final FetchRounds rounds;
   private final FetchBackoff leaderBackoff = new FetchBackoff();
@@ -46,20 +41,11 @@ final class FetcherLoop implements AutoCloseable {
 
   private @Nullable Call call;
 
-  /** The remaining work of one fetch, which must run on the fetcher's thread instead of the event loop. */
-  @FunctionalInterface
-  private interface Continuation {
-
-    /** Does the remaining work and returns how long to pause before the next fetch, or 0 for no pause. */
-    long pauseMs() throws InterruptedException;
-  }
-
   /** An in-flight fetch request. */
   private record Call(Endpoint leader, FetchRequest request, CompletableFuture<LeaderFetchCalls.Reply> reply) {}
 
   FetcherLoop(FetcherId id, FetchServices services, FetchHealth health, IntSupplier leaderCount) {
     this.leaderId = id.peer();
-    this.usesEventLoop = !id.catchesUp() && !services.settings().severalDirectories();
     this.services = services;
     this.rounds = new FetchRounds(id, services, health, leaderCount);
     this.thread = new Thread(this::run, "ottla-fetcher-" + leaderId + "-" + id.number());
@@ -82,6 +68,12 @@ final class FetcherLoop implements AutoCloseable {
   void remove(TopicIdPartition id) {
     rounds.remove(id);
     wakeups.release(); // the loop may have just counted this partition and have no other reason to wake up
+  }
+
+  /** See {@link FetchRounds#fetchAgain}. */
+  void fetchAgain(TopicIdPartition id) {
+    rounds.fetchAgain(id);
+    wake();
   }
 
   /** See {@link FetchRounds#endSession}. */
@@ -130,9 +122,7 @@ final class FetcherLoop implements AutoCloseable {
   private void run() {
     while (!isStopping()) {
       try {
-        CompletableFuture<Continuation> continuation = new CompletableFuture<>();
-        startRound(continuation);
-        pause(continuation.join().pauseMs());
+        pause(runRound());
       } catch (InterruptedException e) {
         return;
       } catch (RuntimeException e) {
@@ -166,33 +156,41 @@ final class FetcherLoop implements AutoCloseable {
     }
   }
 
-  /** Starts a fetch. The fetcher's thread must not access {@link #rounds} until {@code continuation} completes. */
-  private void startRound(CompletableFuture<Continuation> continuation) {
+  /** Runs one fetch, and returns how long to pause before the next. */
+  private long runRound() throws InterruptedException {
     long nowMs = services.clock().millis();
     FetchRequest request = rounds.next(nowMs);
     if (request == null) {
-      continuation.complete(() -> rounds.isEmpty() ? Long.MAX_VALUE : Math.max(1, rounds.nextDueMs(nowMs) - nowMs));
-      return;
+      return rounds.isEmpty() ? Long.MAX_VALUE : Math.max(1, rounds.nextDueMs(nowMs) - nowMs);
     }
     Optional<Endpoint> leader = services.endpoints().apply(leaderId);
     if (leader.isEmpty()) {
-      continuation.complete(() -> leaderBackoff.next(FetchBackoff.FIRST_MS));
-      return;
+      return leaderBackoff.next(FetchBackoff.FIRST_MS);
     }
-    send(leader.get(), request).whenComplete((reply, failure) -> step(continuation, () -> {
+    LeaderFetchCalls.Reply reply = fetch(leader.get(), request);
+    if (reply == null) {
+      backOff();
+    } else {
+      leaderBackoff.reset();
+      apply(reply);
+    }
+    return 0;
+  }
+
+  /** Returns the response, or null if the request has failed or was cancelled. */
+  private LeaderFetchCalls.@Nullable Reply fetch(Endpoint leader, FetchRequest request) throws InterruptedException {
+    try {
+      return send(leader, request).get();
+    } catch (CancellationException e) {
+      return null;
+    } catch (ExecutionException e) {
+      LOG.debug("event=fetch_failed leader={} reason=\"{}\"", leaderId, e.getMessage());
+      return null;
+    } finally {
       synchronized (monitor) {
         call = null;
       }
-      if (failure != null) {
-        continuation.complete(() -> onFetchFailed(failure));
-        return;
-      }
-      leaderBackoff.reset();
-      if (!usesEventLoop || request.requestsProducers() || !isShort(reply)
-          || !services.loop().offer(() -> step(continuation, () -> appendInLoop(reply, continuation)))) {
-        continuation.complete(() -> apply(reply));
-      }
-    }));
+    }
   }
 
   private CompletableFuture<LeaderFetchCalls.Reply> send(Endpoint leader, FetchRequest request) {
@@ -205,24 +203,6 @@ final class FetcherLoop implements AutoCloseable {
       }
     }
     return current;
-  }
-
-  /** Runs a step and passes any failure to the fetcher's thread, which would otherwise wait forever. */
-  private static void step(CompletableFuture<Continuation> continuation, Runnable step) {
-    try {
-      step.run();
-    } catch (RuntimeException | Error e) {
-      continuation.completeExceptionally(e);
-    }
-  }
-
-  private long onFetchFailed(Throwable failure) throws InterruptedException {
-    if (!(failure instanceof CancellationException)) {
-      LOG.debug("event=fetch_failed leader={} reason=\"{}\"", leaderId,
-          failure.getCause() == null ? failure : failure.getCause().getMessage());
-    }
-    backOff();
-    return 0;
   }
 
   /**
@@ -240,65 +220,14 @@ final class FetcherLoop implements AutoCloseable {
     }
   }
 
-  /**
-   * Returns whether the event loop may process the response. It must be small, report no error, and neither end the
-   * session, truncate a log nor change a removal horizon.
-   */
-  private static boolean isShort(LeaderFetchCalls.Reply reply) {
-    List<FetchResponse.Partition> parts = reply.header().partitions();
-    return reply.batches().remaining() <= EventLoop.MAX_BYTES && parts.size() <= EventLoop.MAX_TASKS
-        && reply.header().sessionGoesOn()
-        && parts.stream().allMatch(part -> part.error() == null && part.diverging() == null
-            && part.removalHorizon() == null);
-  }
-
-  private long apply(LeaderFetchCalls.Reply reply) {
+  private void apply(LeaderFetchCalls.Reply reply) {
     try (HeldMemory memory = services.memory().open(MemoryUse.REPLICATION)) {
       memory.holdAnyway(reply.batches().capacity());
       if (services.settings().severalDirectories()) {
         rounds.writeByDirectory(reply);
-        return 0;
+      } else {
+        rounds.flush(rounds.append(reply));
       }
-      return flush(rounds.append(reply));
-    }
-  }
-
-  private long flush(List<LocalReplica> appended) {
-    rounds.flush(appended);
-    return 0;
-  }
-
-  private void appendInLoop(LeaderFetchCalls.Reply reply, CompletableFuture<Continuation> continuation) {
-    FetchRounds.Unapplied response = rounds.prepare(reply);
-    if (response.needsOwnFlushes()) {
-      continuation.complete(() -> flush(response.append()));
-      return;
-    }
-    List<LocalReplica> appended = response.append();
-    boolean quick = !services.settings().flushBeforeAck()
-        || appended.stream().allMatch(replica -> replica.dir().flushLoop().isQuick());
-    if (quick && services.loop().inEventLoop()) {
-      appended.forEach(replica -> replica.flusher().flushIfDue()); // all appends of this iteration share one flush
-      if (services.loop().defer(Phase.FLUSH,
-          () -> step(continuation, () -> flushAndContinue(appended, continuation)))) {
-        return;
-      }
-    }
-    continuation.complete(() -> flush(appended));
-  }
-
-  private void flushAndContinue(List<LocalReplica> appended, CompletableFuture<Continuation> continuation) {
-    if (services.loop().inEventLoop() && !isChanged()) {
-      rounds.flush(appended);
-      startRound(continuation);
-    } else {
-      continuation.complete(() -> flush(appended));
-    }
-  }
-
-  private boolean isChanged() {
-    synchronized (monitor) {
-      return changed;
     }
   }
 }

@@ -38,6 +38,10 @@ final class Fetchers implements AutoCloseable {
     return configured > 0 ? configured : Math.clamp(Math.min(cpus / 4, heapBytes / HEAP_BYTES_PER_FETCHER), 1, 8);
   }
 
+  FetchServices services() {
+    return services;
+  }
+
   BrokerThrottle throttle() {
     return services.throttle();
   }
@@ -89,6 +93,15 @@ final class Fetchers implements AutoCloseable {
     }
     starter.accept(loop);
     return loop;
+  }
+
+  /** Sends a partition's position again, because its replica has rejected a push. */
+  synchronized void fetchAgain(TopicIdPartition id) {
+    FetcherId fetcher = assigned.get(id);
+    FetcherLoop loop = fetcher == null ? null : loops.get(fetcher);
+    if (loop != null) {
+      loop.fetchAgain(id);
+    }
   }
 
   /** Stops fetching a partition. The fetcher ignores the partition in any in-flight response. */

@@ -37,6 +37,8 @@ import io.ottla.broker.partition.PartitionObserver;
 import io.ottla.broker.partition.PartitionReader;
 import io.ottla.broker.partition.PartitionService;
 import io.ottla.broker.partition.Purgatory;
+import io.ottla.broker.partition.PushSink;
+import io.ottla.broker.partition.Pusher;
 import io.ottla.broker.partition.ReadOutcome;
 import io.ottla.broker.partition.ReadPosition;
 import io.ottla.broker.partition.RemoteRecords;
@@ -60,6 +62,7 @@ import io.ottla.common.memory.HeldMemory;
 import io.ottla.common.memory.MemoryBudget;
 import io.ottla.common.metadata.BrokerRegistration;
 import io.ottla.common.metadata.Endpoint;
+import io.ottla.common.metadata.MetadataLevel;
 import io.ottla.common.metadata.PartitionState;
 import io.ottla.common.process.EventLoop;
 import io.ottla.common.process.NodeThreads;
@@ -69,6 +72,7 @@ import io.ottla.common.wire.broker.LostReplica;
 import io.ottla.common.wire.broker.ReportLogsRequest;
 import io.ottla.common.wire.replica.FetchRequest;
 import io.ottla.common.wire.replica.ReplicaStatusResponse;
+import io.ottla.common.wire.replica.Report;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -168,7 +172,9 @@ public final class ReplicaManager implements PartitionService, BrokerStates, Aut
     this.verified = new VerifiedAppends(parts.transactions());
     this.guardServices = new GuardedPartition.Services(metadata::image, new LongAdder());
     this.sending = BrokerThrottle.sending(session.brokerId(), metadata::image, parts.clock());
-    this.fetchHandler = new FetchHandler(partitions, parts.clock(), parts.loop(), sending);
+    this.fetchHandler = new FetchHandler(partitions,
+        new Pusher.Services(session.brokerId(), parts.clock(), parts.loop(), purgatory, parts.memory()), sending);
+    fetchers.services().calls().receivePushes(new PushReceiver(partitions, fetchers, parts.loop())::accept);
     this.leaderReads = new LocalReader(session.brokerId(), partitions, purgatory, ReplicaChoice.LEADER);
     this.nearestReads = new LocalReader(session.brokerId(), partitions, purgatory, ReplicaChoice.NEAREST);
     this.checkpoints = new CheckpointWriter(dirs, this::hosted, parts.clock()::trustedMs, settings, failures,
@@ -184,7 +190,7 @@ public final class ReplicaManager implements PartitionService, BrokerStates, Aut
         Fetchers.count(settings.replicaFetchers(), Runtime.getRuntime().availableProcessors(),
             Runtime.getRuntime().maxMemory()));
     Fetchers threads = new Fetchers(new FetchServices(parts.clock(), session, fetching, parts.leaders(),
-        this::internalEndpoint, new AtomicLong(), parts.fatal(), parts.memory(), parts.loop(),
+        this::internalEndpoint, new AtomicLong(), parts.fatal(), parts.memory(),
         BrokerThrottle.receiving(session.brokerId(), () -> metadata().image(), parts.clock())), FetcherLoop::start);
     return new Workers(new Purgatory(), replica -> replica.dir().flushLoop().request(replica, parts.loop()),
         isrLoop::send,
@@ -329,9 +335,16 @@ public final class ReplicaManager implements PartitionService, BrokerStates, Aut
   /**
    * Handles a follower's fetch within its maximum wait time. Low memory reduces the size of the response, but available
    * records are never withheld entirely.
+   *
+   * @param sink the request's connection, or null if it takes no pushes
    */
-  public CompletableFuture<FetchReply> fetch(FetchRequest request, HeldMemory memory) {
-    return fetchHandler.handle(request, memory);
+  public CompletableFuture<FetchReply> fetch(FetchRequest request, HeldMemory memory, @Nullable PushSink sink) {
+    return fetchHandler.handle(request, memory, metadata.image().level() >= MetadataLevel.RELEASE_0_5 ? sink : null);
+  }
+
+  /** Records a follower's progress in its pushes. */
+  public void onReport(Report report) {
+    fetchHandler.onReport(report);
   }
 
   // ---- metadata

@@ -4,6 +4,7 @@ import io.ottla.broker.catalog.MetadataSource.MetadataPage;
 import io.ottla.common.metadata.Endpoint;
 import io.ottla.common.metadata.MetadataDelta;
 import io.ottla.common.metadata.MetadataImage;
+import io.ottla.common.metadata.MetadataLevel;
 import io.ottla.common.metadata.MetadataRecord;
 import io.ottla.common.metadata.MetadataRecord.BrokerChange;
 import io.ottla.common.metadata.MetadataRecord.PartitionChange;
@@ -57,6 +58,10 @@ public final class MetadataLog {
     }
     add(records.toArray(MetadataRecord[]::new));
     return id;
+  }
+
+  public void setLevel(int level) {
+    add(new MetadataRecord.FeatureLevel(MetadataLevel.FEATURE, level));
   }
 
   /** Deletes a topic. */

@@ -91,7 +91,7 @@ class FetchSessionTest {
     }
     return leader.manager.fetch(new FetchRequest(MetadataLog.CLUSTER, 2,
         log.image().broker(2).orElseThrow().brokerEpoch(), seq.incrementAndGet(), waitMs, 1, 100_000, asked, session),
-        memory);
+        memory, null);
   }
 
   private int leaderEpoch(int partition) {
@@ -194,7 +194,7 @@ class FetchSessionTest {
     FetchRequest.Partition other = new FetchRequest.Partition(new UUID(8, 8), 0, new UUID(6, 0), 0, 0, -1, 0, 0, 0,
         10_000);
     FetchResponse answer = leader.manager.fetch(new FetchRequest(MetadataLog.CLUSTER, 2, 1, 1, LONG_MS, 1, 100_000,
-        List.of(odd, other), round(0)), HeldMemory.unlimited()).join().header();
+        List.of(odd, other), round(0)), HeldMemory.unlimited(), null).join().header();
     assertThat(answer.partitions()).hasSize(2).allMatch(part -> part.error() == ErrorCode.UNKNOWN_LEADER_EPOCH);
     assertThat(partitions(fetch(0, round(1)))).isEmpty();
   }

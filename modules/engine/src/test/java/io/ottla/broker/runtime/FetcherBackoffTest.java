@@ -5,7 +5,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.ottla.common.id.TopicIdPartition;
 import io.ottla.common.memory.MemoryBudget;
 import io.ottla.common.metadata.Endpoint;
-import io.ottla.common.process.EventLoop;
 import java.net.ConnectException;
 import java.util.Optional;
 import java.util.UUID;
@@ -35,7 +34,7 @@ class FetcherBackoffTest extends SteppedBrokers {
     FetchServices services = new FetchServices(this::readClock, broker(2).session,
         new FetchServices.FetchSettings(500, 1 << 20, 32 << 20, true, false, 1), crashed,
         _ -> Optional.of(new Endpoint(Endpoint.INTERNAL, "leader", 1)), new AtomicLong(), broker(2).failures::add,
-        new MemoryBudget(1 << 20), EventLoop.NONE, BrokerThrottle.receiving(2, log::image, this::readClock));
+        new MemoryBudget(1 << 20), BrokerThrottle.receiving(2, log::image, this::readClock));
     try (FetcherLoop loop = new FetcherLoop(new FetcherId(1, 0), services, new FetchHealth(), () -> 1)) {
       fetcher.complete(loop);
       loop.add(IntStream.range(0, PARTITIONS).mapToObj(number -> replica(2, topic, number)).toList());

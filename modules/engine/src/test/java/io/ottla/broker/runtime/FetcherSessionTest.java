@@ -3,11 +3,8 @@ package io.ottla.broker.runtime;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.ottla.broker.catalog.MetadataLog;
-import io.ottla.broker.log.MemoryDisk;
 import io.ottla.common.metadata.MetadataDelta;
 import io.ottla.common.metadata.MetadataImage;
-import io.ottla.common.process.EventLoop;
-import io.ottla.common.record.BatchBuilder;
 import io.ottla.common.wire.replica.FetchRequest;
 import io.ottla.common.wire.replica.FetchResponse;
 import java.io.IOException;
@@ -20,35 +17,19 @@ import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
-import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** What a follower asks for. The leader is this test. */
 class FetcherSessionTest {
   private static final int PARTITIONS = 3;
-  private static final int LEADER_EPOCH_AT = 12;
 
   @TempDir
   private Path root;
   private final MetadataLog log = MetadataLog.withBrokers(2);
   private final BlockingQueue<Call> calls = new LinkedBlockingQueue<>();
-  private final AtomicInteger offered = new AtomicInteger();
-  /** Runs each task immediately, on the thread that offers it. */
-  private final EventLoop loop = new EventLoop(() -> 0, new EventLoop.Driver() {
-    @Override
-    public void wakeUp() {
-      offered.incrementAndGet();
-      synchronized (this) {
-        while (!loop.inEventLoop() && !loop.maySleep()) {
-          loop.runIteration();
-        }
-      }
-    }
-  });
 
-  private record Call(FetchRequest request, CompletableFuture<LeaderFetchCalls.Reply> answer, boolean inLoop) {
+  private record Call(FetchRequest request, CompletableFuture<LeaderFetchCalls.Reply> answer) {
 
     int round() {
       return Objects.requireNonNull(request.session()).round();
@@ -77,7 +58,7 @@ class FetcherSessionTest {
   private LeaderFetchCalls calls() {
     return (leader, request, timeout) -> {
       CompletableFuture<LeaderFetchCalls.Reply> answer = new CompletableFuture<>();
-      calls.add(new Call(request, answer, loop.inEventLoop()));
+      calls.add(new Call(request, answer));
       return answer;
     };
   }
@@ -101,74 +82,6 @@ class FetcherSessionTest {
       Call joined = next();
       assertThat(joined.round()).isEqualTo(waits.round() + 1);
       assertThat(joined.request().partitions()).extracting(FetchRequest.Partition::topicId).containsExactly(more);
-    }
-  }
-
-  /** A slow flush on a busy machine can move any round to the fetcher's thread. */
-  @Test
-  @Timeout(60)
-  void smallAnswersAreForcedAndConfirmedInTheEventLoopAndLargeOnesNever() throws Exception {
-    UUID topic = log.create("t", 1, 1, 2);
-    log.change(topic, 0, List.of(1, 2), 2);
-    int epoch = log.image().partition(topic, 0).orElseThrow().leaderEpoch();
-    assertThat(loop.maySleep()).isTrue();
-    try (TestHost follower = new TestHost(root, calls(), loop, new MemoryDisk())) {
-      follower.manager.metadata().onDelta(MetadataDelta.between(MetadataImage.EMPTY, log.image()));
-      Call call = settled();
-      boolean someInLoop = false;
-      for (int offset = 0; offset < 20 || (!someInLoop && offset < 500); offset++) {
-        boolean large = offset % 10 == 9;
-        BatchBuilder batch = new BatchBuilder(64);
-        batch.add(1, null, new byte[large ? EventLoop.MAX_BYTES : 1], List.of());
-        ByteBuffer bytes = batch.build().putLong(0, offset).putInt(LEADER_EPOCH_AT, epoch);
-        call.answer().complete(new LeaderFetchCalls.Reply(new FetchResponse(
-            List.of(new FetchResponse.Partition(topic, 0, null, epoch, 0, 0, null, bytes.remaining())), true), bytes));
-        call = next();
-        assertThat(call.request().partitions().getFirst().durableOffset()).isEqualTo(offset + 1);
-        assertThat(large && call.inLoop()).isFalse();
-        someInLoop |= call.inLoop();
-      }
-      assertThat(someInLoop).isTrue();
-      assertThat(follower.failures).isEmpty();
-    }
-  }
-
-  @Test
-  void aLogStartIsNotMovedInTheEventLoop() throws Exception {
-    UUID topic = log.create("t", 1, 1, 2);
-    log.change(topic, 0, List.of(1, 2), 2);
-    int epoch = log.image().partition(topic, 0).orElseThrow().leaderEpoch();
-    assertThat(loop.maySleep()).isTrue();
-    MemoryDisk disk = new MemoryDisk();
-    try (TestHost follower = new TestHost(root, calls(), loop, disk)) {
-      follower.manager.metadata().onDelta(MetadataDelta.between(MetadataImage.EMPTY, log.image()));
-      Call call = settled();
-      CompletableFuture<Boolean> flushedInLoop = new CompletableFuture<>();
-      disk.duringNextForce(() -> flushedInLoop.complete(loop.inEventLoop()));
-      BatchBuilder batch = new BatchBuilder(64);
-      batch.add(1, null, new byte[1], List.of());
-      ByteBuffer bytes = batch.build().putLong(0, 0).putInt(LEADER_EPOCH_AT, epoch);
-      call.answer().complete(new LeaderFetchCalls.Reply(new FetchResponse(
-          List.of(new FetchResponse.Partition(topic, 0, null, epoch, 1, 1, null, bytes.remaining())), true), bytes));
-      assertThat(next().request().partitions().getFirst().logStartOffset()).isEqualTo(1);
-      assertThat(flushedInLoop).isCompletedWithValue(false);
-    }
-  }
-
-  /** Cutting a log forces several files. */
-  @Test
-  void anAnswerThatCutsALogIsNotAppliedInTheEventLoop() throws Exception {
-    UUID topic = log.create("t", 1, 1, 2);
-    log.change(topic, 0, List.of(1, 2), 2);
-    int epoch = log.image().partition(topic, 0).orElseThrow().leaderEpoch();
-    assertThat(loop.maySleep()).isTrue();
-    try (TestHost follower = new TestHost(root, calls(), loop, new MemoryDisk())) {
-      follower.manager.metadata().onDelta(MetadataDelta.between(MetadataImage.EMPTY, log.image()));
-      Call call = settled();
-      assertThat(offered.getAndSet(0)).as("other answers").isPositive();
-      call.answer(true, new FetchResponse.Partition(topic, 0, null, epoch, 0, 0, new FetchResponse.Diverging(0, 0), 0));
-      next();
-      assertThat(offered).hasValue(0);
     }
   }
 

@@ -11,7 +11,6 @@ import io.ottla.common.id.TopicIdPartition;
 import io.ottla.common.memory.MemoryBudget;
 import io.ottla.common.metadata.ConfigResource;
 import io.ottla.common.metadata.settings.ThrottleConfigs;
-import io.ottla.common.process.EventLoop;
 import io.ottla.common.record.BatchBuilder;
 import io.ottla.common.wire.replica.FetchRequest;
 import io.ottla.common.wire.replica.FetchResponse;
@@ -120,9 +119,9 @@ class FetchersTest extends SteppedBrokers {
     UUID topic = topic(1, 1, 1, 2, 3);
     var _ = append(topic, 0);
     FetchRounds old = fetcherOf(topic, true);
-    FetchRounds.Unapplied response = old.prepare(exchange(1, next(old)));
+    List<FetchRounds.Received> response = old.receive(exchange(1, next(old)));
     changeIsr(topic, 1, 1, 3);
-    assertThat(response.append()).isEmpty();
+    assertThat(old.append(response)).isEmpty();
     round(fetcherOf(topic, false));
     assertThat(end(2, topic)).isEqualTo(2);
   }
@@ -194,7 +193,7 @@ class FetchersTest extends SteppedBrokers {
     UUID topic = topic(leaders, 0, 1, 2);
     try (Fetchers fetchers = new Fetchers(new FetchServices(this::readClock, broker(2).session,
         new FetchServices.FetchSettings(500, 1 << 20, 32 << 20, true, false, 2), TestHost.NOBODY,
-        _ -> Optional.empty(), new AtomicLong(), broker(2).failures::add, memory, EventLoop.NONE,
+        _ -> Optional.empty(), new AtomicLong(), broker(2).failures::add, memory,
         BrokerThrottle.receiving(2, log::image, this::readClock)), _ -> {})) {
       IntStream.range(0, leaders).forEach(i -> fetchers.follow(Map.of(replica(2, topic, i), i + 1)));
       return next(fetchers.loops().values().iterator().next().rounds()).maxBytes();
@@ -236,12 +235,12 @@ class FetchersTest extends SteppedBrokers {
     }
 
     private void receive(LeaderFetchCalls.Reply reply) {
-      FetchRounds.Unapplied response = fetcher.prepare(reply);
+      List<FetchRounds.Received> response = fetcher.receive(reply);
       step = () -> write(response);
     }
 
-    private void write(FetchRounds.Unapplied response) {
-      List<LocalReplica> appended = response.append();
+    private void write(List<FetchRounds.Received> response) {
+      List<LocalReplica> appended = fetcher.append(response);
       step = () -> {
         fetcher.flush(appended);
         step = this::request;
@@ -313,9 +312,9 @@ class FetchersTest extends SteppedBrokers {
   /** Applies the next response from a leader, and returns the number of partitions that were applied concurrently. */
   private int appliedConcurrently(int leader) {
     FetchRounds fetcher = rounds(2, leader);
-    FetchRounds.Unapplied response = fetcher.prepare(exchange(leader, next(fetcher)));
+    List<FetchRounds.Received> response = fetcher.receive(exchange(leader, next(fetcher)));
     concurrentTasks.clear();
-    List<LocalReplica> appended = response.append();
+    List<LocalReplica> appended = fetcher.append(response);
     int count = concurrentTasks.isEmpty() ? 0 : concurrentTasks.getFirst();
     fetcher.flush(appended);
     return count;

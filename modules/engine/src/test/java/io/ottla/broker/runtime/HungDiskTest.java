@@ -20,16 +20,13 @@ import io.ottla.common.fault.StorageFaults;
 import io.ottla.common.id.TopicIdPartition;
 import io.ottla.common.memory.HeldMemory;
 import io.ottla.common.metadata.ConfigResource;
-import io.ottla.common.metadata.Endpoint;
 import io.ottla.common.metadata.MetadataDelta;
 import io.ottla.common.metadata.MetadataImage;
+import io.ottla.common.metadata.MetadataLevel;
 import io.ottla.common.metadata.MetadataRecord.ConfigRecord;
 import io.ottla.common.metadata.settings.TopicConfigs;
 import io.ottla.common.record.BatchBuilder;
-import io.ottla.common.wire.replica.FetchRequest;
 import io.ottla.common.wire.replica.UsageMessages;
-import java.io.ByteArrayOutputStream;
-import java.nio.ByteBuffer;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Arrays;
@@ -46,18 +43,26 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.Parameter;
+import org.junit.jupiter.params.ParameterizedClass;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /**
  * Broker 1 has two log directories, and writes to the first one block as on a frozen file system. Broker 2 is healthy.
+ * The tests run at a level without pushes and at one with them.
  */
 @Timeout(value = 120, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
 @Tag("replication")
+@ParameterizedClass
+@ValueSource(ints = {MetadataLevel.RELEASE_0_4, MetadataLevel.RELEASE_0_5})
 class HungDiskTest {
   private static final UUID HUNG = new UUID(2, 1);
   private static final Duration PATIENCE = Duration.ofSeconds(60);
   /** More than there are carriers of virtual threads. */
   private static final int WRITERS = Runtime.getRuntime().availableProcessors() + 1;
 
+  @Parameter
+  private int level;
   @TempDir
   private Path root;
   private final MetadataLog log = MetadataLog.withBrokers(2);
@@ -70,9 +75,11 @@ class HungDiskTest {
 
   @BeforeEach
   void start() throws Exception {
+    log.setLevel(level);
     log.add(new ConfigRecord(ConfigResource.CLUSTER, TopicConfigs.MIN_INSYNC_REPLICAS, "1"));
-    hosts.add(TestHost.withCleaners(root, this::fetch, List.of(FaultyLogDirectory.over(first, faults), second)));
-    hosts.add(new TestHost(root, 2, log.image().broker(2).orElseThrow().brokerEpoch(), this::fetch,
+    hosts.add(TestHost.withCleaners(root, new InProcessCalls(this::broker),
+        List.of(FaultyLogDirectory.over(first, faults), second)));
+    hosts.add(new TestHost(root, 2, log.image().broker(2).orElseThrow().brokerEpoch(), new InProcessCalls(this::broker),
         List.of(new MemoryDisk(new UUID(2, 2)))));
   }
 
@@ -81,16 +88,6 @@ class HungDiskTest {
     faults.storage(StorageFaults.NONE);
     hosts.forEach(TestHost::close);
     hosts.forEach(host -> assertThat(host.failures).isEmpty());
-  }
-
-  private CompletableFuture<LeaderFetchCalls.Reply> fetch(Endpoint from, FetchRequest request, Duration timeout) {
-    return onVirtualThread(() -> broker(from.port() - 9_000).fetch(request, HeldMemory.unlimited()))
-        .thenApply(reply -> {
-          ByteArrayOutputStream payload = new ByteArrayOutputStream();
-          reply.records()
-              .forEach(one -> payload.write(one.array(), one.arrayOffset() + one.position(), one.remaining()));
-          return new LeaderFetchCalls.Reply(reply.header(), ByteBuffer.wrap(payload.toByteArray()));
-        });
   }
 
   private static <T> CompletableFuture<T> onVirtualThread(Supplier<CompletableFuture<T>> request) {

@@ -101,7 +101,8 @@ class LogCleanerTest {
         new FetchRequest.Partition(topic, 0, new UUID(6, 0), 0, offset, 0, offset, offset, 0, 10_000, knownHorizon);
     return leader.manager.fetch(new FetchRequest(MetadataLog.CLUSTER, 2,
         metadata.image().broker(2).orElseThrow().brokerEpoch(), ++requests, waitMs, 1, 100_000, List.of(position),
-        new FetchRequest.Session(requests, 0)), HeldMemory.unlimited()).thenApply(reply -> reply.header().partitions());
+        new FetchRequest.Session(requests, 0)), HeldMemory.unlimited(), null)
+        .thenApply(reply -> reply.header().partitions());
   }
 
   private Collection<String> records() {

@@ -415,7 +415,7 @@ class ReplicaManagerTest {
       FetchResponse.Partition told = host.manager.fetch(
           new FetchRequest(MetadataLog.CLUSTER, 2, image.broker(2).orElseThrow().brokerEpoch(), 1, 0, 1, 1_000,
               List.of(asked)),
-          HeldMemory.unlimited())
+          HeldMemory.unlimited(), null)
           .join().header().partitions().getFirst();
 
       assertThat(told.error()).isEqualTo(ErrorCode.OFFSET_TRIMMED);

@@ -66,7 +66,7 @@ class RetriedBatchTest {
     host.manager.fetch(new FetchRequest(MetadataLog.CLUSTER, 2, log.image().broker(2).orElseThrow().brokerEpoch(),
         requests, 0, 1, 1_000, List.of(new FetchRequest.Partition(topic, 0, new UUID(2, 2), 0, offset, 0, offset, 0, 0,
             1_000))),
-        HeldMemory.unlimited());
+        HeldMemory.unlimited(), null);
   }
 
   private static AppendOutcome.Ok acknowledged(CompletableFuture<AppendOutcome> append) throws Exception {

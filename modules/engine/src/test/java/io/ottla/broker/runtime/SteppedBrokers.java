@@ -9,6 +9,7 @@ import io.ottla.broker.log.MemoryDisk;
 import io.ottla.broker.log.port.LogDirectory;
 import io.ottla.broker.partition.AppendOutcome;
 import io.ottla.broker.partition.LocalReplica;
+import io.ottla.broker.partition.PushSink;
 import io.ottla.common.id.TopicIdPartition;
 import io.ottla.common.memory.HeldMemory;
 import io.ottla.common.metadata.ConfigResource;
@@ -30,6 +31,7 @@ import java.util.TreeMap;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.IntStream;
+import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 
@@ -56,12 +58,21 @@ abstract class SteppedBrokers {
   }
 
   void start(int id) throws InterruptedException {
-    brokers.put(id, TestHost.stepped(id, log.image().broker(id).orElseThrow().brokerEpoch(),
-        List.of(decorate(id, disks.computeIfAbsent(id, _ -> new MemoryDisk()))), this::readClock, durability(),
-        fetchersOfEachKind()));
+    brokers.put(id, create(id, log.image().broker(id).orElseThrow().brokerEpoch(),
+        List.of(decorate(id, disks.computeIfAbsent(id, _ -> new MemoryDisk())))));
     Leases.grant(broker(id).session);
     Leases.confirmTime(broker(id).clock);
     publish();
+  }
+
+  TestHost create(int id, long brokerEpoch, List<LogDirectory> directories) throws InterruptedException {
+    return TestHost.stepped(id, brokerEpoch, directories, this::readClock, durability(), fetchersOfEachKind());
+  }
+
+  /** Returns the connection on which a leader may push to the sender of the request. */
+  @Nullable
+  PushSink sink(int leader, FetchRequest request) {
+    return null;
   }
 
   String durability() {
@@ -156,7 +167,7 @@ abstract class SteppedBrokers {
   CompletableFuture<FetchReply> send(int leader, FetchRequest one, int waitMs) {
     return broker(leader).manager.fetch(new FetchRequest(one.clusterId(), one.brokerId(), one.brokerEpoch(),
         one.requestSeq(), waitMs, one.minBytes(), one.maxBytes(), one.partitions(), one.session(), one.copyBytes()),
-        HeldMemory.unlimited());
+        HeldMemory.unlimited(), sink(leader, one));
   }
 
   LeaderFetchCalls.Reply exchange(int leader, FetchRequest request) {

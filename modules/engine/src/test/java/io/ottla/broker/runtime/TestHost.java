@@ -16,6 +16,7 @@ import io.ottla.broker.log.RecoveryReport;
 import io.ottla.broker.log.guard.GuardBudget;
 import io.ottla.broker.log.port.LogDirectory;
 import io.ottla.broker.partition.GroupCommit;
+import io.ottla.broker.partition.LocalReplica;
 import io.ottla.broker.partition.LogDir;
 import io.ottla.broker.partition.PartitionObserver;
 import io.ottla.broker.partition.Purgatory;
@@ -32,6 +33,7 @@ import io.ottla.common.error.ErrorCode;
 import io.ottla.common.error.OttlaException;
 import io.ottla.common.id.TopicIdPartition;
 import io.ottla.common.memory.MemoryBudget;
+import io.ottla.common.metadata.Endpoint;
 import io.ottla.common.metadata.MetadataImage;
 import io.ottla.common.process.EventLoop;
 import io.ottla.common.random.SecureRandomSource;
@@ -56,7 +58,6 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
-import java.util.Optional;
 import java.util.Queue;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
@@ -158,6 +159,22 @@ final class TestHost implements AutoCloseable {
         clock, fetchersOfEachKind);
   }
 
+  /** Like {@link #stepped}, but the test also carries the pushes and reports, and runs the requested flushes. */
+  static TestHost pushing(int id, long brokerEpoch, List<LogDirectory> directories, MonotonicClock clock,
+      String durability, Steps steps) throws InterruptedException {
+    return new TestHost(config(Path.of("unused"), id, durability), brokerEpoch, steps, steps.loop(), directories, clock,
+        1);
+  }
+
+  /** The work of a stepped broker that its test delays. */
+  interface Steps extends LeaderFetchCalls {
+    EventLoop loop();
+
+    void requestFlush(LocalReplica replica);
+
+    void setTimer(long delayMs, Runnable task);
+  }
+
   private TestHost(NodeConfig config, long brokerEpoch, LeaderFetchCalls leaders, EventLoop loop,
       List<? extends LogDirectory> directories, @Nullable MonotonicClock stepped, int fetchersOfEachKind)
       throws InterruptedException {
@@ -187,23 +204,23 @@ final class TestHost implements AutoCloseable {
     ControllerCalls controllers = new AbsentControllers(brokerEpoch, registeredTopics, adminResponses);
     new Registrar(config, controllers, session, new UUID(3, brokerEpoch)).register(evidence, MetadataLog.CLUSTER, null);
     fetchers = stepped == null ? null
-        : steppedFetchers(config.broker().durability() == Durability.SYNC, fetchersOfEachKind);
+        : steppedFetchers(config.broker().durability() == Durability.SYNC, fetchersOfEachKind, leaders);
     manager = new ReplicaManager(new ReplicaManager.Parts(dirs, logConfig, config.broker(), session, controllers,
         leaders, clock, new SecureRandomSource(), failures::add, MemoryBudget.unlimited(), PartitionObserver.NONE, loop,
         (_, _, _, _) -> verification, config.cleaner(), HeapAccount.unlimited(), RetentionHolds.NONE,
         manifest -> this.remote.open(manifest)),
-        fetchers == null ? null : steppedWorkers(fetchers));
+        fetchers == null ? null : steppedWorkers(fetchers, leaders instanceof Steps steps ? steps : null));
     manager.onStorageChange(news::release);
     if (stepped == null) {
       manager.start();
     }
   }
 
-  private Fetchers steppedFetchers(boolean flushBeforeAck, int count) {
+  private Fetchers steppedFetchers(boolean flushBeforeAck, int count, LeaderFetchCalls leaders) {
     return new Fetchers(new FetchServices(clock, session,
-        new FetchServices.FetchSettings(500, 1 << 20, 10 << 20, flushBeforeAck, false, count), NOBODY,
-        _ -> Optional.empty(),
-        new AtomicLong(), failures::add, MemoryBudget.unlimited(), EventLoop.NONE,
+        new FetchServices.FetchSettings(500, 1 << 20, 10 << 20, flushBeforeAck, false, count), leaders,
+        leader -> image().broker(leader).flatMap(broker -> broker.endpoint(Endpoint.INTERNAL)),
+        new AtomicLong(), failures::add, MemoryBudget.unlimited(),
         BrokerThrottle.receiving(session.brokerId(), this::image, clock)), _ -> {});
   }
 
@@ -211,14 +228,18 @@ final class TestHost implements AutoCloseable {
     return manager.metadata().image();
   }
 
-  private static Workers steppedWorkers(Fetchers fetchers) {
-    Purgatory withoutTimeouts = new Purgatory() {
+  private static Workers steppedWorkers(Fetchers fetchers, @Nullable Steps steps) {
+    Purgatory purgatory = new Purgatory() {
       @Override
       public Future<?> after(long delayMs, Runnable expire) {
+        if (steps != null) {
+          steps.setTimer(delayMs, expire);
+        }
         return new CompletableFuture<>();
       }
     };
-    return new Workers(withoutTimeouts, replica -> GroupCommit.flush(List.of(replica)), (_, _) -> {}, fetchers,
+    return new Workers(purgatory,
+        steps == null ? replica -> GroupCommit.flush(List.of(replica)) : steps::requestFlush, (_, _) -> {}, fetchers,
         Runnable::run, (_, actions) -> {
           actions.forEach(Runnable::run);
           return CompletableFuture.completedFuture(true);

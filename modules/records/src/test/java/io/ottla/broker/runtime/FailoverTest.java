@@ -20,15 +20,13 @@ import io.ottla.broker.records.routing.GatewayLimits;
 import io.ottla.common.error.ErrorCode;
 import io.ottla.common.id.TopicIdPartition;
 import io.ottla.common.memory.HeldMemory;
-import io.ottla.common.metadata.Endpoint;
 import io.ottla.common.metadata.MetadataDelta;
 import io.ottla.common.metadata.MetadataImage;
+import io.ottla.common.metadata.MetadataLevel;
 import io.ottla.common.process.EventLoop;
 import io.ottla.common.record.Record;
 import io.ottla.common.record.RecordBatches;
 import io.ottla.common.time.MonotonicClock;
-import io.ottla.common.wire.replica.FetchRequest;
-import java.io.ByteArrayOutputStream;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
@@ -70,22 +68,12 @@ class FailoverTest {
   private final AtomicInteger repeated = new AtomicInteger();
   private int leader = 1;
 
-  private CompletableFuture<LeaderFetchCalls.Reply> fetch(Endpoint from, FetchRequest request) {
-    return CompletableFuture.supplyAsync(() -> {
-      FetchReply reply = host(from.port() - 9_000).manager.fetch(request, HeldMemory.unlimited()).join();
-      ByteArrayOutputStream payload = new ByteArrayOutputStream();
-      reply.records().forEach(one -> payload.write(one.array(), one.arrayOffset() + one.position(), one.remaining()));
-      return new LeaderFetchCalls.Reply(reply.header(), ByteBuffer.wrap(payload.toByteArray()));
-    }, Thread::startVirtualThread);
-  }
-
   private TestHost host(int id) {
     return Objects.requireNonNull(hosts.get(id));
   }
 
   private void start(int id, long brokerEpoch) throws Exception {
-    hosts.put(id,
-        new TestHost(root.resolve("" + id), id, brokerEpoch, (from, request, timeout) -> fetch(from, request)));
+    hosts.put(id, new TestHost(root.resolve("" + id), id, brokerEpoch, new InProcessCalls(to -> host(to).manager)));
   }
 
   /** Both learn of new metadata, one after the other. */
@@ -195,6 +183,7 @@ class FailoverTest {
 
   @Test
   void clientsThatWaitSeeNeitherFailuresNorDuplicates() throws Exception {
+    log.setLevel(MetadataLevel.RELEASE_0_5);
     start(1, 1);
     start(2, 3);
     try {

@@ -29,14 +29,15 @@ import io.ottla.common.error.OttlaException;
 import io.ottla.common.id.TopicIdPartition;
 import io.ottla.common.memory.HeldMemory;
 import io.ottla.common.metadata.ConfigResource;
+import io.ottla.common.metadata.Endpoint;
 import io.ottla.common.metadata.MetadataDelta;
 import io.ottla.common.metadata.MetadataImage;
+import io.ottla.common.metadata.MetadataLevel;
 import io.ottla.common.metadata.MetadataRecord;
 import io.ottla.common.process.EventLoop;
 import io.ottla.common.time.MonotonicClock;
 import io.ottla.common.wire.replica.FetchRequest;
-import java.io.ByteArrayOutputStream;
-import java.nio.ByteBuffer;
+import io.ottla.common.wire.replica.Report;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -79,11 +80,12 @@ class NearestReadTest {
 
   @BeforeEach
   void start() throws Exception {
+    log.setLevel(MetadataLevel.RELEASE_0_5);
     log.add(new MetadataRecord.ConfigRecord(ConfigResource.CLUSTER, "min.insync.replicas", "1"));
     log.change(topic, 1, List.of(1, 2), 2);
     for (int id = 1; id <= 2; id++) {
       hosts.add(new TestHost(root, id, log.image().broker(id).orElseThrow().brokerEpoch(),
-          (from, request, _) -> fetch(from.port() - 9_000, request), List.of(new MemoryDisk(new UUID(2, id)))));
+          leaders(), List.of(new MemoryDisk(new UUID(2, id)))));
       Leases.grant(hosts.getLast().session);
     }
     applyMetadata();
@@ -101,16 +103,24 @@ class NearestReadTest {
     return hosts.get(id - 1).manager;
   }
 
-  private CompletableFuture<LeaderFetchCalls.Reply> fetch(int leader, FetchRequest request) {
-    if (request.partitions().stream().anyMatch(FetchRequest.Partition::hasReaders)) {
-      reportedReaders.set(true);
-    }
-    return CompletableFuture.supplyAsync(() -> {
-      FetchReply reply = broker(leader).fetch(request, HeldMemory.unlimited()).join();
-      ByteArrayOutputStream payload = new ByteArrayOutputStream();
-      reply.records().forEach(one -> payload.write(one.array(), one.arrayOffset() + one.position(), one.remaining()));
-      return new LeaderFetchCalls.Reply(reply.header(), ByteBuffer.wrap(payload.toByteArray()));
-    }, Thread::startVirtualThread);
+  private LeaderFetchCalls leaders() {
+    return new InProcessCalls(this::broker) {
+      @Override
+      public CompletableFuture<Reply> fetch(Endpoint leader, FetchRequest request, Duration timeout) {
+        if (request.partitions().stream().anyMatch(FetchRequest.Partition::hasReaders)) {
+          reportedReaders.set(true);
+        }
+        return super.fetch(leader, request, timeout);
+      }
+
+      @Override
+      public void report(Endpoint leader, int fetcher, Report report) {
+        if (report.partitions().stream().anyMatch(Report.Partition::hasReaders)) {
+          reportedReaders.set(true);
+        }
+        super.report(leader, fetcher, report);
+      }
+    };
   }
 
   private void applyMetadata() {
@@ -206,10 +216,10 @@ class NearestReadTest {
   void theLeaderDoesNotRedirectToAFollowerThatHasLostItsLease() {
     until(() -> broker(2).isFetching(1));
     Leases.revoke(hosts.getFirst().session);
-    append(1, "b"); // the acknowledgement needs a new request of the follower
+    until(() -> !broker(2).isFetching(1));
+    append(1, "b"); // the follower still replicates
     assertThat(broker(2).isFetching(1)).isFalse();
     Leases.grant(hosts.getFirst().session);
-    append(1, "c");
     until(() -> broker(2).isFetching(1));
   }
 

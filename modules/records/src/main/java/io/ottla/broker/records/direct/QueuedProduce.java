@@ -144,16 +144,25 @@ final class QueuedProduce {
   }
 
   /**
-   * Appends the remaining batches in order, and then requests one flush for all of them. Never throws.
+   * Appends the remaining batches in order, and then requests one push and one flush for all. Never throws.
    *
    * @param heldMs how long the connection's requests have been held since this one arrived
    * @return false if a batch is held, in which case the caller must call this method again after a delay
    */
   boolean append(ProduceOrder order, DecompressionLimit decompression, long heldMs) {
-    int first = next;
     if (held == null && targets.length > 1) {
       rollSegments();
     }
+    EventLoop.coalescing(() -> appendUntilHeld(order, decompression, heldMs));
+    if (held != null) {
+      return false;
+    }
+    countDown();
+    return true;
+  }
+
+  private void appendUntilHeld(ProduceOrder order, DecompressionLimit decompression, long heldMs) {
+    int first = next;
     while (next < targets.length) {
       ProduceOrder.Turn turn = held == null ? order.next(batches.get(next), options) : held;
       held = append(next, turn, decompression, heldMs) ? null : turn;
@@ -168,11 +177,6 @@ final class QueuedProduce {
         target.partition().flush();
       }
     }
-    if (held != null) {
-      return false;
-    }
-    countDown();
-    return true;
   }
 
   private void rollSegments() {

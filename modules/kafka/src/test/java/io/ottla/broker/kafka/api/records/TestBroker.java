@@ -293,7 +293,7 @@ final class TestBroker implements BrokerView, BrokerStates, AutoCloseable {
     partition(id).fetch(
         new FetchRequest(MetadataLog.CLUSTER, 2, brokerEpoch(2), ++followerRequests, 0, 1, 1_000, List.of(position),
             null),
-        position, new DelayedFetch(2, position, new PendingFetchUpdates(EventLoop.NONE)));
+        new DelayedFetch(2, position, new PendingFetchUpdates(EventLoop.NONE)), null);
   }
 
   /** Changes the settings of partition 0. */
