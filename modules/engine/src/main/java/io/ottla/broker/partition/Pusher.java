@@ -6,6 +6,7 @@ import io.ottla.common.memory.MemoryUse;
 import io.ottla.common.process.EventLoop;
 import io.ottla.common.process.EventLoop.Phase;
 import io.ottla.common.time.MonotonicClock;
+import io.ottla.common.wire.replica.FetchRequest;
 import io.ottla.common.wire.replica.Push;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
@@ -42,13 +43,16 @@ public final class Pusher {
   private PushSink sink;
   private int windowBytes;
   private long unconfirmedBytes;
+  /** When the follower's next request is overdue. */
+  private long pausesAtMs;
   private State state = State.IDLE;
   private long readingSinceMs;
   private boolean handedOff;
   private boolean timerSet;
 
   /** The broker services that all pushers share. */
-  public record Services(int brokerId, MonotonicClock clock, EventLoop loop, Purgatory timer, MemoryBudget memory) {}
+  public record Services(int brokerId, MonotonicClock clock, EventLoop loop, Purgatory timer, MemoryBudget memory,
+      boolean severalDirectories) {}
 
   private enum State {
     IDLE,
@@ -80,18 +84,23 @@ public final class Pusher {
   /**
    * Handles each request of the session. Ends the streams with an overdue push, and those whose pushes or reports may
    * have been lost with the follower's previous connection.
+   *
+   * <p>Pushes pause while the next request is overdue. They would keep a request from timing out whose response waits
+   * for a hung disk.
    */
-  public void onRequest(PushSink connection, int newWindowBytes) {
+  public void onRequest(PushSink connection, FetchRequest request) {
     List<PushStream> lost = new ArrayList<>();
     synchronized (this) {
-      long cutoffMs = connection.equals(sink) ? services.clock().millis() - OVERDUE_MS : Long.MAX_VALUE;
+      long nowMs = services.clock().millis();
+      long cutoffMs = connection.equals(sink) ? nowMs - OVERDUE_MS : Long.MAX_VALUE;
       for (PushStream stream : unconfirmed) {
         if (Objects.requireNonNull(stream.oldestUnconfirmed()).atMs <= cutoffMs) {
           lost.add(stream);
         }
       }
       sink = connection;
-      windowBytes = newWindowBytes;
+      windowBytes = request.maxBytes();
+      pausesAtMs = nowMs + request.maxWaitMs() + OVERDUE_MS;
     }
     if (!lost.isEmpty()) {
       LOG.debug("event=pushes_unconfirmed follower={} partitions={}", lost.getFirst().start().brokerId(), lost.size());
@@ -151,15 +160,20 @@ public final class Pusher {
 
   // ---- sending
 
-  /** Each caller postpones the push itself, because another thread that has postponed it may block on a hung disk. */
+  /**
+   * Each caller postpones the push itself, because another thread that has postponed it may block on a hung disk. A
+   * push reads from any log directory, so with several of them only the event loop and its workers may run it.
+   */
   private void schedule() {
-    if (canPush() && !services.loop().postpone(push)) {
+    EventLoop loop = services.loop();
+    if (canPush() && !(services.severalDirectories() ? loop.defer(Phase.WRITE, push) : loop.postpone(push))) {
       handOff();
     }
   }
 
   private synchronized boolean canPush() {
-    return state == State.IDLE && !due.isEmpty() && unconfirmedBytes < windowBytes;
+    return state == State.IDLE && !due.isEmpty() && unconfirmedBytes < windowBytes
+        && services.clock().millis() < pausesAtMs;
   }
 
   private void handOff() {

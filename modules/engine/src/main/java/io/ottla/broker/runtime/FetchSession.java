@@ -113,7 +113,7 @@ final class FetchSession {
     if (pusher == null || sink == null) {
       return pusher == null && sink == null;
     }
-    pusher.onRequest(sink, request.maxBytes());
+    pusher.onRequest(sink, request);
     return !pusher.isStalled();
   }
 

@@ -37,6 +37,8 @@ final class FetcherLoop implements AutoCloseable {
   private final Semaphore wakeups = new Semaphore(0);
   private final Object monitor = new Object();
   private boolean changed;
+  /** Whether the change is a rejected push. A new session would repeat that push without a back-off. */
+  private boolean pushed;
   private boolean stopping;
 
   private @Nullable Call call;
@@ -62,7 +64,7 @@ final class FetcherLoop implements AutoCloseable {
   /** Starts replicating these partitions, and ends the in-flight fetch early so that they need not wait for it. */
   void add(Collection<LocalReplica> replicas) {
     replicas.forEach(rounds::add);
-    wake();
+    wake(false);
   }
 
   void remove(TopicIdPartition id) {
@@ -73,7 +75,7 @@ final class FetcherLoop implements AutoCloseable {
   /** See {@link FetchRounds#fetchAgain}. */
   void fetchAgain(TopicIdPartition id) {
     rounds.fetchAgain(id);
-    wake();
+    wake(true);
   }
 
   /** See {@link FetchRounds#endSession}. */
@@ -82,8 +84,9 @@ final class FetcherLoop implements AutoCloseable {
     wakeups.release();
   }
 
-  private void wake() {
+  private void wake(boolean afterPush) {
     synchronized (monitor) {
+      pushed |= afterPush;
       if (call != null && (stopping || !changed)) {
         hurry(call);
       }
@@ -94,13 +97,13 @@ final class FetcherLoop implements AutoCloseable {
   }
 
   /**
-   * Ends the wait for the in-flight fetch. If the leader has already responded once in this fetch session, asks it to
-   * respond immediately and keeps the session. Otherwise the leader may not support that, so the fetch is cancelled.
+   * Ends the wait for the in-flight fetch. If the leader has responded or pushed in this fetch session, asks it to
+   * respond immediately and keeps the session. Otherwise the leader may lack the session, so the fetch is cancelled.
    */
   private void hurry(Call current) {
     FetchRequest request = current.request();
     FetchRequest.Session session = request.session();
-    if (stopping || session == null || session.round() == 0) {
+    if (stopping || session == null || (session.round() == 0 && !pushed)) {
       current.reply().cancel(false);
       return;
     }
@@ -115,7 +118,7 @@ final class FetcherLoop implements AutoCloseable {
     synchronized (monitor) {
       stopping = true;
     }
-    wake();
+    wake(false);
     NodeThreads.join(thread);
   }
 
@@ -152,6 +155,7 @@ final class FetcherLoop implements AutoCloseable {
     synchronized (monitor) {
       boolean before = changed;
       changed = false;
+      pushed = false;
       return before;
     }
   }

@@ -35,11 +35,8 @@ final class PushReceiver {
     }
   }
 
-  /** The partitions of one push that are in one log directory. */
-  private static final class Share {
-    private final List<Received> received = new ArrayList<>();
-    private long bytes;
-  }
+  /** The partitions of one push that are in one log directory. They keep all bytes of the push in memory. */
+  private record Share(List<Received> received, long bytes) {}
 
   PushReceiver(HostedPartitions partitions, Fetchers fetchers, EventLoop loop) {
     this.partitions = partitions;
@@ -49,17 +46,19 @@ final class PushReceiver {
 
   /** Queues a push. Never blocks. */
   void accept(Push push) {
-    Map<LogDir, Share> byDir = new LinkedHashMap<>();
+    Map<LogDir, List<Received>> byDir = new LinkedHashMap<>();
+    long bytes = 0;
     for (Push.Partition part : push.partitions()) {
+      bytes += part.batches().remaining();
       Partition hosted = partitions.get(new TopicIdPartition(part.topicId(), part.partition()));
       if (hosted != null) {
-        Share share = byDir.computeIfAbsent(hosted.replica().dir(), _ -> new Share());
-        share.received.add(new Received(hosted.replica(), part));
-        share.bytes += part.batches().remaining();
+        byDir.computeIfAbsent(hosted.replica().dir(), _ -> new ArrayList<>()).add(new Received(hosted.replica(), part));
       }
     }
     FetcherId fetcher = new FetcherId(push.leaderId(), push.fetcher());
-    byDir.forEach((dir, share) -> lanes.computeIfAbsent(new Source(fetcher, dir), Lane::new).add(share));
+    for (Map.Entry<LogDir, List<Received>> dir : byDir.entrySet()) {
+      lanes.computeIfAbsent(new Source(fetcher, dir.getKey()), Lane::new).add(new Share(dir.getValue(), bytes));
+    }
   }
 
   /** A serial executor for the pushes of one source. Small ones run in the event loop. */
@@ -84,7 +83,7 @@ final class PushReceiver {
           return; // the disk hangs, and the leader ends the pushes when it misses their report
         }
         queued.add(share);
-        count(share.bytes, share.received.size());
+        count(share.bytes(), share.received().size());
         if (active) {
           return;
         }
@@ -123,14 +122,14 @@ final class PushReceiver {
     }
 
     private static boolean needsOwnFlushes(List<Share> shares) {
-      return shares.stream().flatMap(share -> share.received.stream()).anyMatch(Received::needsOwnFlush);
+      return shares.stream().flatMap(share -> share.received().stream()).anyMatch(Received::needsOwnFlush);
     }
 
     /** The partitions that flush their own files, for example to roll a segment, are appended concurrently. */
     private void append(Share share) {
       List<Received> flushing = new ArrayList<>();
-      for (Received one : share.received) {
-        if (share.received.size() > 1 && !loop.inEventLoop() && one.needsOwnFlush()) {
+      for (Received one : share.received()) {
+        if (share.received().size() > 1 && !loop.inEventLoop() && one.needsOwnFlush()) {
           flushing.add(one);
         } else {
           append(one);
@@ -139,7 +138,7 @@ final class PushReceiver {
       source.dir().store().concurrently(flushing, this::append);
       synchronized (this) {
         queued.remove();
-        count(-share.bytes, -share.received.size());
+        count(-share.bytes(), -share.received().size());
       }
     }
 

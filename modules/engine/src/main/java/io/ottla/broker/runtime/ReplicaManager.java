@@ -172,8 +172,8 @@ public final class ReplicaManager implements PartitionService, BrokerStates, Aut
     this.verified = new VerifiedAppends(parts.transactions());
     this.guardServices = new GuardedPartition.Services(metadata::image, new LongAdder());
     this.sending = BrokerThrottle.sending(session.brokerId(), metadata::image, parts.clock());
-    this.fetchHandler = new FetchHandler(partitions,
-        new Pusher.Services(session.brokerId(), parts.clock(), parts.loop(), purgatory, parts.memory()), sending);
+    this.fetchHandler = new FetchHandler(partitions, new Pusher.Services(session.brokerId(), parts.clock(),
+        parts.loop(), purgatory, parts.memory(), dirs.size() > 1), sending);
     fetchers.services().calls().receivePushes(new PushReceiver(partitions, fetchers, parts.loop())::accept);
     this.leaderReads = new LocalReader(session.brokerId(), partitions, purgatory, ReplicaChoice.LEADER);
     this.nearestReads = new LocalReader(session.brokerId(), partitions, purgatory, ReplicaChoice.NEAREST);

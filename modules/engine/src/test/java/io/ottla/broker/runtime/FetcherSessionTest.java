@@ -3,13 +3,16 @@ package io.ottla.broker.runtime;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.ottla.broker.catalog.MetadataLog;
+import io.ottla.common.metadata.Endpoint;
 import io.ottla.common.metadata.MetadataDelta;
 import io.ottla.common.metadata.MetadataImage;
 import io.ottla.common.wire.replica.FetchRequest;
 import io.ottla.common.wire.replica.FetchResponse;
+import io.ottla.common.wire.replica.Push;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.List;
 import java.util.Objects;
 import java.util.UUID;
@@ -17,6 +20,7 @@ import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -28,6 +32,7 @@ class FetcherSessionTest {
   private Path root;
   private final MetadataLog log = MetadataLog.withBrokers(2);
   private final BlockingQueue<Call> calls = new LinkedBlockingQueue<>();
+  private Consumer<Push> pushes = _ -> {};
 
   private record Call(FetchRequest request, CompletableFuture<LeaderFetchCalls.Reply> answer) {
 
@@ -56,11 +61,39 @@ class FetcherSessionTest {
   }
 
   private LeaderFetchCalls calls() {
-    return (leader, request, timeout) -> {
-      CompletableFuture<LeaderFetchCalls.Reply> answer = new CompletableFuture<>();
-      calls.add(new Call(request, answer));
-      return answer;
+    return new LeaderFetchCalls() {
+      @Override
+      public CompletableFuture<Reply> fetch(Endpoint leader, FetchRequest request, Duration timeout) {
+        CompletableFuture<Reply> answer = new CompletableFuture<>();
+        calls.add(new Call(request, answer));
+        return answer;
+      }
+
+      @Override
+      public void receivePushes(Consumer<Push> receiver) {
+        pushes = receiver;
+      }
     };
+  }
+
+  /** Each new session would get the same push, so a follower with a full disk would never back off. */
+  @Test
+  void aRejectedPushKeepsASessionThatHasHadNoResponse() throws Exception {
+    UUID topic = log.create("t", 1, 1, 2);
+    log.change(topic, 0, List.of(1, 2), 2);
+    try (TestHost follower = new TestHost(root, 1, 1, calls())) {
+      follower.manager.metadata().onDelta(MetadataDelta.between(MetadataImage.EMPTY, log.image()));
+      settled().answer(false);
+      Call first = next();
+      assertThat(first.round()).isZero();
+      pushes.accept(new Push(2, 0, List.of(new Push.Partition(topic, 0, first.request().requestSeq(),
+          first.request().partitions().getFirst().currentLeaderEpoch(), 5, 0, 5, ByteBuffer.allocate(0)))));
+      assertThat(next().round()).isEqualTo(FetchRequest.Session.HURRY);
+      first.answer(true);
+      Call again = next();
+      assertThat(again.round()).isEqualTo(1);
+      assertThat(again.request().partitions()).hasSize(1);
+    }
   }
 
   /** Naming all partitions again because there is one more would make each new topic as dear as all before it. */

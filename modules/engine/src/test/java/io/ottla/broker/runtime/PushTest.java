@@ -147,7 +147,8 @@ class PushTest extends PushingBrokers {
   void aFollowerWithConsumersGetsTheHighWatermarkImmediately() {
     var _ = Objects.requireNonNull(broker(2).manager.nearest(new TopicIdPartition(topic, 0), new OffsetSpec.At(0)))
         .read(new TopicIdPartition(topic, 0), new OffsetSpec.At(0), Isolation.READ_COMMITTED, 1_000, 1, 0,
-            HeldMemory.unlimited()).join();
+            HeldMemory.unlimited())
+        .join();
     assertPushed();
     assertThat(List.of(highWatermark(2), highWatermark(3))).containsExactly(1L, 0L);
   }
@@ -298,6 +299,15 @@ class PushTest extends PushingBrokers {
   }
 
   @Test
+  void pushesPauseUntilAnOverdueFollowerFetchesAgain() {
+    nowMs += OVERDUE_MS;
+    append();
+    assertThat(pushes).isEmpty();
+    fetch(2);
+    assertThat(pushes).extracting(Sent::to).containsExactly(2);
+  }
+
+  @Test
   void aPushThatWaitsForASlowLinkIsNotOverdue() {
     notReading.put(2, new ArrayList<>());
     append();
@@ -347,6 +357,7 @@ class PushTest extends PushingBrokers {
   void aFollowerThatIsAlwaysOnePushBehindStaysInTheIsr() {
     append();
     for (long end = nowMs + LAG_MS; nowMs < end; nowMs += 100) {
+      List.of(2, 3).forEach(this::fetch);
       deliverPushes();
       append();
       List.of(1, 2, 3).forEach(this::flush);
@@ -354,5 +365,6 @@ class PushTest extends PushingBrokers {
       deliverReports();
     }
     assertThat(proposedIsr()).isEmpty();
+    assertThat(fetchedBytes).isZero();
   }
 }
