@@ -64,7 +64,7 @@ public final class Benchmarks implements Callable<Integer> {
   public Integer call() throws Exception {
     List<Workload> workloads = selected();
     if (list) {
-      workloads.forEach(workload -> System.out.printf("%-15s %s%n", workload.name(), workload.description()));
+      workloads.forEach(workload -> System.out.printf("%-17s %s%n", workload.name(), workload.description()));
       return 0;
     }
     Path data = Files.createTempDirectory(

@@ -3,6 +3,7 @@ package io.ottla.benchmarks;
 import io.ottla.benchmarks.degraded.DegradedBrokers;
 import io.ottla.benchmarks.disks.BrokerRestarts;
 import io.ottla.benchmarks.disks.ManyProducers;
+import io.ottla.benchmarks.features.FilteredTails;
 import io.ottla.benchmarks.features.HttpReads;
 import io.ottla.benchmarks.features.Idempotency;
 import io.ottla.benchmarks.features.Tails;
@@ -32,6 +33,7 @@ record Workload(String name, String description, Kind kind, Measurement measurem
   static final List<Workload> ALL = List.of(
       alone("partitions", "Controllers with 100,000 partitions", ScaleRun::measure),
       alone("tails", "3,500 idle live tails", Tails::measure),
+      alone("filtered-tails", "100 live tails that filter a busy topic", FilteredTails::measure),
       compared("start", "The start of three controllers and three brokers", Footprint::start),
       compared("idle", "The CPU and memory usage of an idle cluster", Footprint::idle),
       compared("produce", "Kafka's Java producer", lab -> new Throughput(lab).produce()),
@@ -50,6 +52,8 @@ record Workload(String name, String description, Kind kind, Measurement measurem
       disk("producers-12", "Twelve producers on 12 partitions", lab -> ManyProducers.plaintext(lab, 12, 100_000)),
       disk("producers-96", "Twelve producers on 96 partitions", lab -> ManyProducers.plaintext(lab, 96, 100_000)),
       disk("producers-1000", "Twelve producers on 1,000 partitions", lab -> ManyProducers.plaintext(lab, 1_000, 8_000)),
+      disk("producers-readers", "Twelve producers and a consumer on 96 partitions", ManyProducers::withConsumer),
+      disk("producers-durable", "Twelve producers on 12 partitions, while Kafka flushes too", ManyProducers::durable),
       disk("trickle", "The flushes for 100 B/s to each of 1,000 partitions", ManyProducers::trickle),
       disk("failover-1000", "A failover and two starts with 1,000 written partitions", BrokerRestarts::measure),
       disk("producers-tls", "Twelve producers on 96 partitions with TLS; needs openssl", ManyProducers::tls),

@@ -7,6 +7,7 @@ import io.ottla.benchmarks.harness.Lab;
 import io.ottla.benchmarks.harness.Side;
 import io.ottla.benchmarks.harness.Trial;
 import io.ottla.benchmarks.load.PreparedLoad;
+import io.ottla.benchmarks.load.TailConsumer;
 import io.ottla.benchmarks.report.Table;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -25,6 +26,8 @@ public final class ManyProducers {
   private final List<Side> sides;
   private final int partitions;
   private final int batchBytes;
+  private Map<String, String> topicSettings = Map.of();
+  private boolean consumes;
   private double peakBytesPerSecond;
 
   private record Result(double megabytesPerSecond, double longestMs, double flushesPerSecond, double brokerCores,
@@ -54,6 +57,20 @@ public final class ManyProducers {
 
   public static Table tls(Lab lab) throws Exception {
     return new ManyProducers(lab, lab.sides(true), 96, 100_000).saturate(" with TLS", 3);
+  }
+
+  /** Compares at equal durability. The setting changes nothing in Ottla, which flushes every write by default. */
+  public static Table durable(Lab lab) throws Exception {
+    ManyProducers producers = new ManyProducers(lab, lab.sides(false), 12, 100_000);
+    producers.topicSettings = Map.of("flush.messages", "1");
+    return producers.saturate(" with flush.messages=1", 0, 3, 10);
+  }
+
+  /** A run ends when a consumer has received its last record, so the rate holds for producers and consumer. */
+  public static Table withConsumer(Lab lab) throws Exception {
+    ManyProducers producers = new ManyProducers(lab, lab.sides(false), 96, 100_000);
+    producers.consumes = true;
+    return producers.saturate(" and a consumer", 0, 3);
   }
 
   /** Counts the flushes for one small record per second and partition. */
@@ -112,14 +129,19 @@ public final class ManyProducers {
 
   private Result run(Side side, int delayMs, double seconds, double period) throws Exception {
     freeDiskSpace(side, (long) (peakBytesPerSecond * seconds * side.cluster().replicas()));
-    Topic topic = side.topic(partitions);
+    Topic topic = side.topic(partitions, topicSettings);
     if (side.storedBytes() == 0) {
       lab.settle(10); // The topic is new, and the brokers may still be deleting its predecessor.
     }
-    try (PreparedLoad load = PreparedLoad.of(topic, batchBytes)) {
+    try (PreparedLoad load = PreparedLoad.of(topic, batchBytes);
+        TailConsumer consumer = consumes ? new TailConsumer(topic) : null) {
       double flushesBefore = side.flushesPerBroker();
       Rate rate = side.flushes().delayed(delayMs, () -> Rate.of(side.cluster(), () -> {
-        load.run(seconds, period);
+        if (consumer == null) {
+          load.run(seconds, period);
+        } else {
+          consumer.follow(() -> load.run(seconds, period), load::bytes);
+        }
         return load.bytes();
       }));
       double flushes = side.flushesPerBroker() - flushesBefore;

@@ -39,7 +39,7 @@ public final class Tails {
   private static final int CPU_SAMPLE_SECONDS = 90;
   private static final Duration LIMIT = Duration.ofMinutes(1);
   private static final Shape SHAPE = new Shape(1, 100, 16);
-  private static final String CAUGHT_UP = "\"caught_up\":true";
+  static final String CAUGHT_UP = "\"caught_up\":true";
 
   private final Lab lab;
   private final OttlaCluster cluster;
@@ -69,7 +69,7 @@ public final class Tails {
     try (HttpTarget http = HttpLoad.target(cluster.urls(), "--topic", busy.name())) {
       addRow(0, 0.5, http, busy);
       while (tails.size() < count) {
-        tails.add(open(node, idle.name()));
+        tails.add(open(node, idle.name(), ""));
         skipTo(CAUGHT_UP, tails.getLast());
       }
       addRow(count, 0, http, busy);
@@ -101,21 +101,21 @@ public final class Tails {
   }
 
   /** Opens a tail with HTTP/1.0, whose response has no chunk framing. */
-  private static Socket open(NodeSpec node, String topic) throws IOException {
+  static Socket open(NodeSpec node, String topic, String query) throws IOException {
     Socket socket = new Socket(InetAddress.ofLiteral(NodeSpec.HOST), node.clientPort());
     socket.setSoTimeout((int) LIMIT.toMillis());
-    socket.getOutputStream()
-        .write(("GET /topics/" + topic + "/records HTTP/1.0\r\nAccept: text/event-stream\r\n\r\n").getBytes(UTF_8));
+    socket.getOutputStream().write(("GET /topics/" + topic + "/records" + query
+        + " HTTP/1.0\r\nAccept: text/event-stream\r\n\r\n").getBytes(UTF_8));
     return socket;
   }
 
-  private static BufferedReader skipTo(String text, Socket tail) throws IOException {
+  static BufferedReader skipTo(String text, Socket tail) throws IOException {
     BufferedReader lines = new BufferedReader(new InputStreamReader(tail.getInputStream(), UTF_8));
     skipTo(text, lines);
     return lines;
   }
 
-  private static void skipTo(String text, BufferedReader lines) throws IOException {
+  static void skipTo(String text, BufferedReader lines) throws IOException {
     String line;
     do {
       line = lines.readLine();
@@ -129,7 +129,7 @@ public final class Tails {
   private Percentiles latency() throws IOException {
     Histogram nanos = new Histogram(3);
     String topic = cluster.createTopic(1, Map.of()).name();
-    try (Socket tail = open(node, topic);
+    try (Socket tail = open(node, topic, "");
         HttpConnection producer = new HttpConnection(cluster.urls().getFirst())) {
       BufferedReader lines = skipTo(CAUGHT_UP, tail);
       for (int i = 0; i < lab.options().size(2_000); i++) {

@@ -7,6 +7,7 @@ import io.ottla.benchmarks.cluster.Wait;
 import io.ottla.benchmarks.load.PreparedLoad;
 import java.io.File;
 import java.nio.file.Path;
+import java.util.HashMap;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
@@ -20,6 +21,7 @@ public final class Side {
   private final FlushControl flushes;
   private final File disk;
   private @Nullable Topic topic;
+  private Map<String, String> topicSettings = Map.of();
   private long storedBytes;
   private double loadSeconds;
 
@@ -46,13 +48,21 @@ public final class Side {
 
   /** Returns a topic in which every partition has records and its preferred leader. */
   public Topic topic(int partitions) {
-    if (topic != null && topic.partitions().size() == partitions) {
+    return topic(partitions, Map.of());
+  }
+
+  /** Like {@link #topic(int)}, with further topic settings. */
+  public Topic topic(int partitions, Map<String, String> settings) {
+    if (topic != null && topic.partitions().size() == partitions && settings.equals(topicSettings)) {
       topic.restoreLeaders();
       return topic;
     }
     deleteTopic();
-    Topic created = cluster.createTopic(partitions, Map.of("file.delete.delay.ms", "500"));
+    Map<String, String> all = new HashMap<>(settings);
+    all.put("file.delete.delay.ms", "500");
+    Topic created = cluster.createTopic(partitions, all);
     topic = created;
+    topicSettings = settings;
     created.restoreLeaders();
     try (PreparedLoad load = PreparedLoad.of(created, 100)) {
       load.writeOnce();

@@ -156,8 +156,7 @@ public final class TieredStorage {
   }
 
   private void measureProduce() throws Exception {
-    // Without a short flush interval, a run could end before its first segment is uploaded.
-    Topic uploaded = create(Map.of("remote.storage.enable", "true", "remote.flush.ms", "1000"));
+    Topic uploaded = create(Map.of("remote.storage.enable", "true"));
     Topic local = create(Map.of());
     lab.warmUp(0.5, trial(uploaded, 100)); // This cluster has not had the shared warm-up.
     for (int recordBytes : List.of(100, KB)) {
@@ -167,10 +166,10 @@ public final class TieredStorage {
     }
   }
 
-  /** A run lasts twice the usual time, so that it overlaps with several uploads. */
+  /** A run lasts four times the usual time, so that it fills several segments, whose uploads overlap with it. */
   private Trial<Rate> trial(Topic topic, int recordBytes) {
     return seconds -> {
-      long deadline = Wait.deadline(2 * seconds);
+      long deadline = Wait.deadline(4 * seconds);
       Rate rate = topic.measure(() -> produce(topic, recordBytes, _ -> System.nanoTime() < deadline));
       awaitUploads();
       return rate;
