@@ -53,6 +53,7 @@ import java.util.Objects;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentSkipListSet;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
@@ -74,7 +75,7 @@ final class InProcessCluster implements AutoCloseable {
   private final Map<Integer, GroupCoordinators> groups = new TreeMap<>();
   private final Map<Integer, InternalServer> servers = new TreeMap<>();
   private final NodeCredentials credentials;
-  private final StreamLoop streams;
+  private final Map<Integer, StreamLoop> streams = new ConcurrentHashMap<>();
   private final LoopResources loops = PeerClient.loops("test", 1);
   private final Set<String> failures = new ConcurrentSkipListSet<>();
 
@@ -95,7 +96,6 @@ final class InProcessCluster implements AutoCloseable {
     secretFile("controller");
     secretFile("broker");
     credentials = NodeCredentials.of(config(100, "broker", 2));
-    streams = new StreamLoop(NodeFaults.OFF, credentials);
     for (int id = 1; id <= 3; id++) {
       startController(id);
     }
@@ -152,9 +152,11 @@ final class InProcessCluster implements AutoCloseable {
     NodeConfig config = config(id, "broker", port);
     InternalServer server = InternalServer.start("127.0.0.1", port, NodeCredentials.of(config));
     servers.put(id, server);
+    StreamLoop peers = new StreamLoop(NodeFaults.OFF, credentials);
+    streams.put(id, peers);
     NodeResources resources = new NodeResources(config, server, MonotonicClock.system(), System::currentTimeMillis,
         new SecureRandomSource(), NodeFaults.OFF, new HeapLedger(new HeapPlan(Runtime.getRuntime().maxMemory())),
-        MemoryBudget.unlimited(), streams, PartitionObserver.NONE);
+        MemoryBudget.unlimited(), peers, PartitionObserver.NONE);
     BrokerNode node = new BrokerNode(resources, cause -> failures.add("broker " + id + ": " + cause),
         DefaultResilience.create(MonotonicClock.system()));
     brokers.put(id, node);
@@ -170,6 +172,7 @@ final class InProcessCluster implements AutoCloseable {
   void stopBroker(int id) {
     broker(id).close();
     Objects.requireNonNull(servers.remove(id)).close();
+    Objects.requireNonNull(streams.remove(id)).close();
   }
 
   void awaitRunning(int id) {
@@ -209,11 +212,11 @@ final class InProcessCluster implements AutoCloseable {
 
   /** Asks a leader to delete records; the log start offset it has then. */
   long deleteRecords(int id, TopicIdPartition partition, long offset) {
-    try (StreamLoop streams = new StreamLoop(NodeFaults.OFF, credentials)) {
+    try (StreamLoop client = new StreamLoop(NodeFaults.OFF, credentials)) {
       Endpoint leader = new Endpoint(Endpoint.INTERNAL, "127.0.0.1", Objects.requireNonNull(brokerPorts.get(id)));
       DeleteRecordsRequest request = new DeleteRecordsRequest(broker(id).view().clusterId(), partition.topicId(),
           partition.partition(), offset, null);
-      return PeerClient.await(streams.to(leader).call(ReplicaCalls.DELETE_RECORDS, Duration.ofSeconds(10),
+      return PeerClient.await(client.to(leader).call(ReplicaCalls.DELETE_RECORDS, Duration.ofSeconds(10),
           HeldMemory.unlimited(), ByteBuffer.wrap(WireJson.write(request))))
           .json(DeleteRecordsResponse.class).logStartOffset();
     } catch (IOException e) {
@@ -229,7 +232,7 @@ final class InProcessCluster implements AutoCloseable {
     brokers.values().forEach(BrokerNode::close);
     controllers.values().forEach(ControllerNode::close);
     servers.values().forEach(InternalServer::close);
-    streams.close();
+    streams.values().forEach(StreamLoop::close);
     loops.dispose();
     credentials.close();
   }

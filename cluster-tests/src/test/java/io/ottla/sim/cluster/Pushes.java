@@ -137,6 +137,7 @@ final class Pushes {
     deliver(leader, replicas -> replicas.receive(Report.decode(bytes(report.encode()))));
   }
 
+  @FunctionalInterface
   private interface Delivery {
     void to(SteppedBroker replicas) throws IOException;
   }

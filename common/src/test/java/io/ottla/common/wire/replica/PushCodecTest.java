@@ -20,7 +20,7 @@ class PushCodecTest {
   private static final Report REPORT = new Report("c", 102, 9, List.of(new Report.Partition(TOPIC, 0, 1, 2, 3, 4, true),
       new Report.Partition(TOPIC, 5, 6, 7, 8, 9, false)));
 
-  private interface Decoder {
+  interface Decoder {
     Object decode(byte[] body) throws IOException;
   }
 
