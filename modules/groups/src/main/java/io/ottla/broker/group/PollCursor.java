@@ -260,7 +260,8 @@ final class PollCursor {
     Part first = topic.getFirst().part;
     return new TopicReadCommand(first.topic(),
         topic.stream().map(cursor -> cursor.at(from.applyAsLong(cursor))).toList(),
-        OffsetSpec.latest(), bytes, 1, count, 1, first.id().topicId(), AccessCheck.NONE, heapBytes, isolation);
+        OffsetSpec.latest(), bytes, 1, count, 1, first.id().topicId(), AccessCheck.NONE, heapBytes, isolation,
+        true, true);
   }
 
   /** Returns a future for each topic that completes when it may have new records. The caller must complete them. */

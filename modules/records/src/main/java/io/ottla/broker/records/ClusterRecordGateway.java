@@ -9,6 +9,7 @@ import io.ottla.broker.partition.PartitionService;
 import io.ottla.broker.partition.ReadOutcome;
 import io.ottla.broker.partition.ReadPosition;
 import io.ottla.broker.partition.ReplicaChoice;
+import io.ottla.broker.records.fetch.Backlogs;
 import io.ottla.broker.records.fetch.BatchPage;
 import io.ottla.broker.records.fetch.FetchedBatches;
 import io.ottla.broker.records.fetch.OffsetLookup;
@@ -86,6 +87,7 @@ public final class ClusterRecordGateway implements RecordGateway {
   private final LeaderRouter router;
   private final ReplicaChoice replica;
   private final LeaderWaits leaderWaits;
+  private final Backlogs backlogs;
   private final BatchSender sender;
   private final Map<UUID, ProduceRules> rules;
   private final KeyChanges keyChanges;
@@ -125,6 +127,7 @@ public final class ClusterRecordGateway implements RecordGateway {
     this.router = new LeaderRouter(view, local, peers, clock, new PollWaits(), List.of());
     this.replica = ReplicaChoice.LEADER;
     this.leaderWaits = new LeaderWaits();
+    this.backlogs = new Backlogs();
     this.rules = new ConcurrentHashMap<>();
     this.keyChanges = new KeyChanges(clock);
     this.batchers = new ConcurrentHashMap<>();
@@ -141,6 +144,7 @@ public final class ClusterRecordGateway implements RecordGateway {
     this.router = shared.router.forCallers(callers);
     this.replica = replica;
     this.leaderWaits = shared.leaderWaits;
+    this.backlogs = shared.backlogs;
     this.rules = shared.rules;
     this.keyChanges = shared.keyChanges;
     this.batchers = shared.batchers;
@@ -403,7 +407,7 @@ public final class ClusterRecordGateway implements RecordGateway {
   private TopicRead topicRead(TopicReadCommand command, boolean all, ReplicaChoice from, HeldMemory memory) {
     TopicImage topic = topic(view.image(), command.topic());
     requireId(command.topic(), command.topicId(), topic.id());
-    return new TopicRead(command, topic.id(), all ? topic.partitions().size() : 0, router, from, leaderWaits,
+    return new TopicRead(command, topic.id(), all ? topic.partitions().size() : 0, router, from, leaderWaits, backlogs,
         partition -> offsets(command.topic(), partition), memory);
   }
 

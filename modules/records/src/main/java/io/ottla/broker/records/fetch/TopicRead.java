@@ -23,10 +23,13 @@ import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ThreadLocalRandom;
 import java.util.function.IntFunction;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -52,6 +55,7 @@ public final class TopicRead {
   private final LeaderRouter router;
   private final ReplicaChoice replica;
   private final LeaderWaits leaderWaits;
+  private final Backlogs backlogs;
   private final IntFunction<PartitionOffsets> offsets;
   private final HeldMemory memory;
   private final long heldBefore;
@@ -98,13 +102,13 @@ public final class TopicRead {
    * @param offsets returns a partition's readable offset range
    */
   public TopicRead(TopicReadCommand command, UUID topicId, int partitions, LeaderRouter router, ReplicaChoice replica,
-      LeaderWaits leaderWaits,
-      IntFunction<PartitionOffsets> offsets, HeldMemory memory) {
+      LeaderWaits leaderWaits, Backlogs backlogs, IntFunction<PartitionOffsets> offsets, HeldMemory memory) {
     this.command = command;
     this.topicId = topicId;
     this.router = router;
     this.replica = replica;
     this.leaderWaits = leaderWaits;
+    this.backlogs = backlogs;
     this.offsets = offsets;
     this.memory = memory;
     this.heldBefore = memory.bytes();
@@ -134,7 +138,7 @@ public final class TopicRead {
     for (int tries = 0;; tries++) {
       List<PartitionRead> requested = reads;
       while (!requested.isEmpty()) {
-        OttlaException lost = round(requested);
+        OttlaException lost = round(command.oneBacklog() ? withOneBacklog(requested) : requested);
         if (lost != null) {
           return result(page.count() == 0 ? lost : null);
         }
@@ -168,6 +172,27 @@ public final class TopicRead {
       awaitRecords(command.check().untilNextMs(leftMs), BACKOFF.pauseMs(tries));
       command.check().run();
     }
+  }
+
+  /**
+   * Returns the partitions of a round, with only one of those that can fill the page alone. The others follow if the
+   * page has space left. The first choice is random, because consumers of several groups share this broker.
+   */
+  private List<PartitionRead> withOneBacklog(List<PartitionRead> requested) {
+    List<PartitionRead> omitted = new ArrayList<>();
+    for (PartitionRead read : requested) {
+      if (read.next instanceof OffsetSpec.At(long offset)
+          && backlogs.fillsPage(new TopicIdPartition(topicId, read.partition), offset, command.maxBytes())) {
+        omitted.add(read);
+      }
+    }
+    if (omitted.size() < 2) {
+      return requested;
+    }
+    omitted.remove(omitted.stream().filter(read -> read.served).findFirst()
+        .orElseGet(() -> omitted.get(ThreadLocalRandom.current().nextInt(omitted.size()))));
+    omitted.forEach(read -> read.hasMore = true);
+    return requested.stream().filter(Predicate.not(Set.copyOf(omitted)::contains)).toList();
   }
 
   /** Reads without waiting, and returns the readable range of each partition whose leader responded. */
@@ -302,6 +327,9 @@ public final class TopicRead {
     read.next = new OffsetSpec.At(next);
     read.end = found.end(command.isolation());
     read.range = PartitionOffsets.of(found);
+    if (command.oneBacklog()) {
+      backlogs.onRead(new TopicIdPartition(topicId, read.partition), found, read.end);
+    }
     read.hasMore = next < read.end && found.batches().hasRemaining();
   }
 

@@ -23,15 +23,16 @@ import org.jspecify.annotations.Nullable;
  * @param check runs periodically while the read waits, and aborts the read by throwing
  * @param maxHeapBytes the limit on the heap size of the records; at least one record is returned if any is available
  * @param listedOnly whether the read omits the partitions that are not in {@code positions}
+ * @param oneBacklog whether the read may omit all but one of the partitions that can fill the page alone
  */
 public record TopicReadCommand(String topic, List<ReadPosition> positions, OffsetSpec start, int maxBytes, int minBytes,
     int maxRecords, int timeoutMs, @Nullable UUID topicId, AccessCheck check, long maxHeapBytes, Isolation isolation,
-    boolean listedOnly) {
+    boolean listedOnly, boolean oneBacklog) {
   public TopicReadCommand(String topic, List<ReadPosition> positions, OffsetSpec start, int maxBytes, int minBytes,
       int maxRecords, int timeoutMs, @Nullable UUID topicId, AccessCheck check, long maxHeapBytes,
       Isolation isolation) {
     this(topic, positions, start, maxBytes, minBytes, maxRecords, timeoutMs, topicId, check, maxHeapBytes, isolation,
-        false);
+        false, false);
   }
 
   /** Creates a read of committed transactions. */
@@ -53,19 +54,19 @@ public record TopicReadCommand(String topic, List<ReadPosition> positions, Offse
 
   public TopicReadCommand checkedBy(AccessCheck access) {
     return new TopicReadCommand(topic, positions, start, maxBytes, minBytes, maxRecords, timeoutMs, topicId, access,
-        maxHeapBytes, isolation, listedOnly);
+        maxHeapBytes, isolation, listedOnly, oneBacklog);
   }
 
   /** Returns this read with another limit on its bytes. */
   public TopicReadCommand limitedTo(int bytes) {
     return bytes == maxBytes ? this
         : new TopicReadCommand(topic, positions, start, bytes, Math.min(minBytes, bytes), maxRecords, timeoutMs,
-            topicId, check, maxHeapBytes, isolation, listedOnly);
+            topicId, check, maxHeapBytes, isolation, listedOnly, oneBacklog);
   }
 
   public TopicReadCommand with(Isolation level) {
     return new TopicReadCommand(topic, positions, start, maxBytes, minBytes, maxRecords, timeoutMs, topicId, check,
-        maxHeapBytes, level, listedOnly);
+        maxHeapBytes, level, listedOnly, oneBacklog);
   }
 
   /** Returns a read of only these partitions, which keeps the order of their positions. */
@@ -79,6 +80,6 @@ public record TopicReadCommand(String topic, List<ReadPosition> positions, Offse
     }
     unlisted.forEach(partition -> listed.add(new ReadPosition(partition, start)));
     return new TopicReadCommand(topic, List.copyOf(listed), start, maxBytes, minBytes, maxRecords, timeoutMs, topicId,
-        check, maxHeapBytes, isolation, true);
+        check, maxHeapBytes, isolation, true, oneBacklog);
   }
 }

@@ -4,11 +4,13 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.ottla.broker.catalog.FixedView;
+import io.ottla.broker.partition.Isolation;
 import io.ottla.broker.partition.OffsetSpec;
 import io.ottla.broker.partition.ReadPosition;
 import io.ottla.broker.records.ClusterRecordGateway;
 import io.ottla.broker.records.FakePartitions;
 import io.ottla.broker.records.routing.GatewayLimits;
+import io.ottla.broker.security.AccessCheck;
 import io.ottla.common.error.ErrorCode;
 import io.ottla.common.error.OttlaException;
 import io.ottla.common.id.TopicIdPartition;
@@ -23,14 +25,17 @@ import io.ottla.common.record.Record;
 import io.ottla.common.time.MonotonicClock;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.List;
 import java.util.OptionalLong;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.UUID;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
+import java.util.stream.Collectors;
 import org.junit.jupiter.api.Test;
 
 /**
@@ -135,6 +140,42 @@ class TopicReadTest {
       String prefix = partition + ":";
       assertThat(seen.stream().filter(value -> value.startsWith(prefix)).map(value -> value.substring(2)))
           .isSortedAccordingTo((a, b) -> Integer.compare(Integer.parseInt(a), Integer.parseInt(b)));
+    }
+  }
+
+  private TopicReadResult poll(List<ReadPosition> positions) {
+    return gateway.readNow(new TopicReadCommand("orders", positions, OffsetSpec.latest(), 1_000, 1, Integer.MAX_VALUE,
+        1, TOPIC, AccessCheck.NONE, Long.MAX_VALUE, Isolation.READ_COMMITTED, true, true), HeldMemory.unlimited());
+  }
+
+  private static Set<Integer> partitions(TopicReadResult result) {
+    return result.records().stream().map(PartitionRecords::partition).collect(Collectors.toSet());
+  }
+
+  @Test
+  void aPollReadsOneOfTheKnownBacklogsAndEveryOtherPartition() {
+    write(1, 5_000);
+    write(2, 5_000);
+    List<ReadPosition> backlogs = List.of(at(1, 0), at(2, 0));
+    assertThat(partitions(poll(backlogs))).containsExactly(1, 2);
+    write(0, 1);
+    Set<Set<Integer>> seen = new HashSet<>();
+    for (int polls = 0; polls < 60; polls++) {
+      seen.add(partitions(poll(backlogs)));
+      assertThat(partitions(poll(List.of(at(0, 0), at(1, 0), at(2, 0))))).contains(0);
+    }
+    assertThat(seen).containsExactlyInAnyOrder(Set.of(1), Set.of(2));
+  }
+
+  @Test
+  void aPollReadsTheOtherBacklogsIfTheChosenOneFails() {
+    write(1, 5_000);
+    write(2, 5_000);
+    List<ReadPosition> start = List.of(at(1, 0), at(2, 0));
+    poll(start);
+    peer.forbidden = true;
+    for (int polls = 0; polls < 60; polls++) {
+      assertThat(partitions(poll(start))).containsExactly(1);
     }
   }
 

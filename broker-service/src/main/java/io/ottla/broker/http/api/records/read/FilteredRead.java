@@ -113,7 +113,7 @@ final class FilteredRead {
           result == null ? command.positions() : result.next(),
           result == null ? command.start() : OffsetSpec.earliest(), chunkBytes(command.maxBytes()), command.minBytes(),
           Integer.MAX_VALUE, waitMs(command.timeoutMs()), result == null ? command.topicId() : result.topicId(),
-          command.check(), command.maxHeapBytes(), command.isolation(), command.listedOnly()), memory);
+          command.check(), command.maxHeapBytes(), command.isolation(), command.listedOnly(), false), memory);
       Chunk chunk = test(command.topic(), read.records(), command.maxRecords(), command.maxBytes());
       result = new TopicReadResult(read.topicId(), chunk.matches(),
           TopicRecordsController.next(read, chunk.tested(), problem != null), read.unavailable(), read.lost());
