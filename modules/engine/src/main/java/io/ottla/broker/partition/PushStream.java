@@ -22,7 +22,7 @@ import org.jspecify.annotations.Nullable;
 final class PushStream {
   private static final ByteBuffer NO_BATCHES = ByteBuffer.allocate(0);
 
-  private final Partition partition;
+  private final FollowerRequests partition;
   private final DelayedFetch fetch;
   private final Pusher pusher;
   private final FollowerFetch start;
@@ -37,7 +37,7 @@ final class PushStream {
   /** @param highWatermark the high watermark that the follower has after the push */
   private record Unconfirmed(long endOffset, long highWatermark, int bytes, Pusher.Dispatch dispatch) {}
 
-  PushStream(Partition partition, DelayedFetch fetch, Pusher pusher, FollowerFetch start) {
+  PushStream(FollowerRequests partition, DelayedFetch fetch, Pusher pusher, FollowerFetch start) {
     this.partition = partition;
     this.fetch = fetch;
     this.pusher = pusher;

@@ -60,7 +60,7 @@ final class FetchHandler {
       for (Report.Partition part : report.partitions()) {
         Partition hosted = partitions.get(new TopicIdPartition(part.topicId(), part.partition()));
         if (hosted != null) {
-          hosted.onReport(report, part);
+          hosted.followers().onReport(report, part);
         }
       }
     });

@@ -3,6 +3,7 @@ package io.ottla.broker.runtime;
 import io.ottla.broker.partition.DelayedFetch;
 import io.ottla.broker.partition.FetchRotation;
 import io.ottla.broker.partition.FetchedPartition;
+import io.ottla.broker.partition.FollowerRequests;
 import io.ottla.broker.partition.Partition;
 import io.ottla.broker.partition.PendingFetchUpdates;
 import io.ottla.broker.partition.PushSink;
@@ -78,7 +79,7 @@ final class FetchSession {
     }
   }
 
-  private record Sent(Partition partition, int bytes) {}
+  private record Sent(FollowerRequests partition, int bytes) {}
 
   private record Ranked(PartitionResult result, FetchRotation.Rank rank) {}
 
@@ -185,7 +186,7 @@ final class FetchSession {
   private void addThrottled(int maxBytes, List<PartitionResult> results) {
     for (long left = maxBytes; left > 0 && !throttled.isEmpty();) {
       DelayedFetch fetch = Objects.requireNonNull(waiting.remove(throttled.removeFirst()));
-      Partition hosted = hosted(fetch.requested());
+      FollowerRequests hosted = hosted(fetch.requested());
       left -= hosted == null ? 0 : Math.min(fetch.requested().maxBytes(), hosted.replica().log().sizeInBytes());
       results.add(new PartitionResult(fetch.requested(), collect(fetch), Records.THROTTLED));
     }
@@ -208,7 +209,7 @@ final class FetchSession {
     }
     Map<TopicIdPartition, FetchRequest.Partition> all = new LinkedHashMap<>();
     waiting.forEach((id, fetch) -> {
-      Partition hosted = fetch.isPushed() ? partitions.get(id) : null;
+      FollowerRequests hosted = fetch.isPushed() ? hosted(fetch.requested()) : null;
       if (hosted == null) {
         all.put(id, fetch.requested());
       } else {
@@ -237,7 +238,7 @@ final class FetchSession {
     if (before != null) {
       throttled.remove(id(requested));
     }
-    Partition hosted = hosted(requested);
+    FollowerRequests hosted = hosted(requested);
     if (hosted == null) {
       return unknown(requested);
     }
@@ -258,7 +259,7 @@ final class FetchSession {
   }
 
   private FetchedPartition collect(DelayedFetch fetch) {
-    Partition hosted = hosted(fetch.requested());
+    FollowerRequests hosted = hosted(fetch.requested());
     if (hosted == null) {
       return unknown(fetch.requested());
     }
@@ -273,7 +274,7 @@ final class FetchSession {
   private CompletableFuture<FetchReply> reply(FetchRequest request, List<PartitionResult> results,
       boolean sessionContinues,
       HeldMemory memory) {
-    Partition first = firstWithRecords(results);
+    FollowerRequests first = firstWithRecords(results);
     if (first == null) {
       return CompletableFuture
           .completedFuture(new FetchReply(results.stream().map(PartitionResult::part).toList(), sessionContinues));
@@ -287,9 +288,9 @@ final class FetchSession {
         : CompletableFuture.completedFuture(read);
   }
 
-  private @Nullable Partition firstWithRecords(List<PartitionResult> results) {
+  private @Nullable FollowerRequests firstWithRecords(List<PartitionResult> results) {
     for (PartitionResult result : results) {
-      Partition hosted = result.mayHaveRecords() ? hosted(result.requested()) : null;
+      FollowerRequests hosted = result.mayHaveRecords() ? hosted(result.requested()) : null;
       if (hosted != null && hosted.hasRecords(result.part(), result.requested().fetchOffset())) {
         return hosted;
       }
@@ -311,7 +312,7 @@ final class FetchSession {
     for (PartitionResult result : inRotation(request.brokerId(), results)) {
       FetchRequest.Partition requested = result.requested();
       FetchedPartition part = result.part();
-      Partition hosted = result.mayHaveRecords() ? hosted(requested) : null;
+      FollowerRequests hosted = result.mayHaveRecords() ? hosted(requested) : null;
       int left = result.throttled() ? Math.min(limit - bytes, copyLimit - copyBytes) : limit - bytes;
       if (hosted != null && left > 0 && (bytes == 0 || clock.millis() < readUntilMs)) {
         long upTo = result.throttled() ? Objects.requireNonNull(requested.copyEnd()) : Long.MAX_VALUE;
@@ -343,7 +344,7 @@ final class FetchSession {
       return results;
     }
     return results.stream().map(result -> {
-      Partition hosted = result.part().error() == null ? hosted(result.requested()) : null;
+      FollowerRequests hosted = result.part().error() == null ? hosted(result.requested()) : null;
       return new Ranked(result, hosted == null ? FetchRotation.Rank.NO_RECORDS : hosted.rotation().rank(follower));
     }).sorted(Comparator.comparing(Ranked::rank)).map(Ranked::result).toList();
   }
@@ -357,7 +358,7 @@ final class FetchSession {
   synchronized void close() {
     closed = true;
     waiting.values().forEach(fetch -> {
-      Partition hosted = hosted(fetch.requested());
+      FollowerRequests hosted = hosted(fetch.requested());
       if (hosted != null) {
         hosted.remove(fetch);
       }
@@ -366,8 +367,9 @@ final class FetchSession {
     updates.wake();
   }
 
-  private @Nullable Partition hosted(FetchRequest.Partition requested) {
-    return partitions.get(id(requested));
+  private @Nullable FollowerRequests hosted(FetchRequest.Partition requested) {
+    Partition partition = partitions.get(id(requested));
+    return partition == null ? null : partition.followers();
   }
 
   private static TopicIdPartition id(FetchRequest.Partition requested) {

@@ -76,7 +76,8 @@ class IdleFollowerTest {
     FetchRequest.Partition asked = new FetchRequest.Partition(ID.topicId(), 0, new UUID(7, 8), 0, 0, -1, 0, 0, 0,
         1_000);
     fetch = new DelayedFetch(2, asked, news);
-    assertThat(partition.fetch(new FetchRequest("c", 2, 1, 1, 500, 1, 1_000, List.of(asked)), fetch, null)).isNull();
+    assertThat(partition.followers().fetch(new FetchRequest("c", 2, 1, 1, 500, 1, 1_000, List.of(asked)), fetch, null))
+        .isNull();
     replica.isr().check();
     nowMs.set(LATER_MS);
   }
@@ -103,7 +104,7 @@ class IdleFollowerTest {
   @Test
   void alsoWhenItsFetchHasJustBeenAnswered() {
     news.onRequest(LATER_MS);
-    partition.remove(fetch);
+    partition.followers().remove(fetch);
     appendAndCheck();
     assertThat(proposals).isEmpty();
   }

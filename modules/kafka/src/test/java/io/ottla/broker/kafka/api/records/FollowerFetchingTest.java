@@ -164,7 +164,7 @@ class FollowerFetchingTest {
 
   private PendingFetchUpdates report(int follower, FetchRequest.Partition position) {
     PendingFetchUpdates updates = new PendingFetchUpdates(EventLoop.NONE);
-    broker.partition(broker.id(LED, 0)).fetch(new FetchRequest(MetadataLog.CLUSTER, follower,
+    broker.partition(broker.id(LED, 0)).followers().fetch(new FetchRequest(MetadataLog.CLUSTER, follower,
         broker.brokerEpoch(follower), ++requests, 0, 1, 1_000, List.of(position)),
         new DelayedFetch(follower, position, updates), null);
     return updates;

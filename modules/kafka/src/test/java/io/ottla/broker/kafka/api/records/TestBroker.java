@@ -290,7 +290,7 @@ final class TestBroker implements BrokerView, BrokerStates, AutoCloseable {
     TopicIdPartition id = id(topic, 0);
     FetchRequest.Partition position =
         new FetchRequest.Partition(id.topicId(), 0, new UUID(2, 2), 0, received, 0, flushed, 0, logStart, 1_000);
-    partition(id).fetch(
+    partition(id).followers().fetch(
         new FetchRequest(MetadataLog.CLUSTER, 2, brokerEpoch(2), ++followerRequests, 0, 1, 1_000, List.of(position),
             null),
         new DelayedFetch(2, position, new PendingFetchUpdates(EventLoop.NONE)), null);
