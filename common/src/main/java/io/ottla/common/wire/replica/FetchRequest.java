@@ -67,16 +67,6 @@ public record FetchRequest(String clusterId, int brokerId, long brokerEpoch, lon
     return session == null ? 0 : session.fetcher();
   }
 
-  /** Returns whether the follower requests producer state in any partition. */
-  public boolean requestsProducers() {
-    for (Partition one : partitions) {
-      if (one.producers() != null) {
-        return true;
-      }
-    }
-    return false;
-  }
-
   /**
    * A page of the leader's producer state.
    *
