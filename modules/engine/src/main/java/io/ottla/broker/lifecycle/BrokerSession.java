@@ -171,6 +171,10 @@ public final class BrokerSession {
     return catalog.image().index() < now.fromIndex();
   }
 
+  int sessionMs() {
+    return sessionMs;
+  }
+
   Moment now() {
     return new Moment(clock.millis(), wallClock.getAsLong());
   }

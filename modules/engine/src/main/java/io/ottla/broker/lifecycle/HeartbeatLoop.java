@@ -40,6 +40,7 @@ public final class HeartbeatLoop implements AutoCloseable {
   private final Supplier<StorageReport> storage;
   private final DiskReportSchedule disks;
   private final LeaseLog leaseLog;
+  private final FirstComparison firstComparison;
   private final Consumer<Throwable> fatal;
   private final Thread thread = new Thread(this::run, "ottla-heartbeat");
   private final Semaphore wakeups = new Semaphore(0);
@@ -76,6 +77,7 @@ public final class HeartbeatLoop implements AutoCloseable {
     this.storage = storage;
     this.disks = new DiskReportSchedule(intervalMs, disk);
     this.leaseLog = new LeaseLog(session);
+    this.firstComparison = new FirstComparison(clock.trustedMs() != 0, session.sessionMs());
     this.fatal = fatal;
   }
 
@@ -196,9 +198,9 @@ public final class HeartbeatLoop implements AutoCloseable {
   HeartbeatRequest request() {
     StorageReport report = storage.get();
     return new HeartbeatRequest(session.clusterId(), session.brokerId(), session.brokerEpoch(),
-        appliedIndex.getAsLong(), !ready.getAsBoolean(), wantsShutdown(), report.offlineDirectoryIds(),
-        report.lostReplicas(), report.replicaDirectories(), clock.wallMs(), disks.next(clock.millis()),
-        latency.get(), report.fullDirectories(), session.lastEntry());
+        appliedIndex.getAsLong(), !ready.getAsBoolean() || firstComparison.isAwaited(), wantsShutdown(),
+        report.offlineDirectoryIds(), report.lostReplicas(), report.replicaDirectories(), clock.wallMs(),
+        disks.next(clock.millis()), latency.get(), report.fullDirectories(), session.lastEntry());
   }
 
   void onResponse(BrokerSession.Moment sentAt, HeartbeatResponse response) {
@@ -214,6 +216,9 @@ public final class HeartbeatLoop implements AutoCloseable {
     observer.accept(response);
     if (response.clocks() != null) {
       clock.onClocksCompared(response.clocks(), sentAt.monotonicMs());
+    }
+    if (firstComparison.onResponse(response, clock.millis())) {
+      sendNow();
     }
     if (response.shouldShutdown()) {
       shutdownPermitted();
