@@ -1,5 +1,11 @@
 package io.ottla.broker.queue;
 
+import static org.bouncycastle.math.ec.rfc8032.Ed25519.PUBLIC_KEY_SIZE;
+import static org.bouncycastle.math.ec.rfc8032.Ed25519.SIGNATURE_SIZE;
+import static org.bouncycastle.math.ec.rfc8032.Ed25519.generatePublicKey;
+import static org.bouncycastle.math.ec.rfc8032.Ed25519.sign;
+import static org.bouncycastle.math.ec.rfc8032.Ed25519.verify;
+
 import io.ottla.common.metadata.queue.DeadLetterSecret;
 import io.ottla.common.random.RandomSource;
 import java.security.GeneralSecurityException;
@@ -7,18 +13,18 @@ import java.security.InvalidKeyException;
 import java.security.KeyFactory;
 import java.security.KeyPair;
 import java.security.KeyPairGenerator;
-import java.security.PrivateKey;
 import java.security.PublicKey;
 import java.security.SecureRandom;
 import java.security.Signature;
-import java.security.SignatureException;
 import java.security.interfaces.EdECPrivateKey;
-import java.security.spec.EdECPrivateKeySpec;
 import java.security.spec.NamedParameterSpec;
 import java.security.spec.X509EncodedKeySpec;
 import java.util.HexFormat;
 
-/** The JDK's Ed25519 (RFC 8032), with keys as 64 hexadecimal digits. A signature or a verification takes about 1 ms. */
+/**
+ * Ed25519 (RFC 8032), with keys as 64 hexadecimal digits. Bouncy Castle signs and verifies, because the JDK takes 1 ms
+ * for each. The JDK creates and checks keys, so that a queue without dead letters does not load that large library.
+ */
 public final class Ed25519 implements SignatureScheme {
   private static final String ALGORITHM = "Ed25519";
   private static final HexFormat HEX = HexFormat.of();
@@ -63,43 +69,21 @@ public final class Ed25519 implements SignatureScheme {
 
   @Override
   public Signer signer(String privateKey) {
-    PrivateKey key = privateKey(privateKey);
+    byte[] key = HEX.parseHex(privateKey);
+    byte[] publicKey = new byte[PUBLIC_KEY_SIZE];
+    generatePublicKey(key, 0, publicKey, 0);
     return digest -> {
-      try {
-        Signature signature = Signature.getInstance(ALGORITHM);
-        signature.initSign(key);
-        signature.update(digest);
-        return signature.sign();
-      } catch (GeneralSecurityException e) {
-        throw failure(e);
-      }
+      byte[] signature = new byte[SIGNATURE_SIZE];
+      sign(key, 0, publicKey, 0, digest, 0, digest.length, signature, 0);
+      return signature;
     };
   }
 
   @Override
   public Verifier verifier(String publicKey) {
-    PublicKey key = publicKey(publicKey);
-    return (digest, bytes) -> {
-      try {
-        Signature signature = Signature.getInstance(ALGORITHM);
-        signature.initVerify(key);
-        signature.update(digest);
-        return signature.verify(bytes);
-      } catch (SignatureException e) {
-        return false; // malformed
-      } catch (GeneralSecurityException e) {
-        throw failure(e);
-      }
-    };
-  }
-
-  private static PrivateKey privateKey(String digits) {
-    try {
-      return KeyFactory.getInstance(ALGORITHM)
-          .generatePrivate(new EdECPrivateKeySpec(NamedParameterSpec.ED25519, HEX.parseHex(digits)));
-    } catch (GeneralSecurityException e) {
-      throw failure(e);
-    }
+    byte[] key = HEX.parseHex(publicKey);
+    return (digest, signature) -> signature.length == SIGNATURE_SIZE
+        && verify(signature, 0, key, 0, digest, 0, digest.length);
   }
 
   private static PublicKey publicKey(String digits) {
@@ -112,6 +96,6 @@ public final class Ed25519 implements SignatureScheme {
   }
 
   private static IllegalStateException failure(GeneralSecurityException cause) {
-    return new IllegalStateException(ALGORITHM + " is not available, or a stored key is invalid", cause);
+    return new IllegalStateException(ALGORITHM + " is not available", cause);
   }
 }

@@ -23,7 +23,7 @@ import java.util.function.LongBinaryOperator;
  */
 public final class ReadAhead {
   public static final int MAX_RECORDS = 4096;
-  /** Limits the time of a read of copies, because the verification of each signature takes about 1 ms. */
+  /** Limits the time of a read of copies, because the signature of each is verified. */
   private static final int MAX_COPIES = 1024;
   /** The cache is cleared at this age, so that a record is not delivered long after it was deleted from the topic. */
   static final long MAX_AGE_MS = 1_000;
