@@ -59,8 +59,9 @@ final class Condition {
     if (path.isEmpty()) {
       return operator == Operator.CONTAINS ? contains(stored) : test(stored, JsonText.root(stored));
     }
+    // The syntax check costs as much as the search, and only a match needs it.
     Bytes value = JsonText.find(stored, path, null);
-    return value != null && testNested(value);
+    return value != null && testNested(value) && JsonText.root(stored) != null;
   }
 
   private boolean testNested(Bytes value) {

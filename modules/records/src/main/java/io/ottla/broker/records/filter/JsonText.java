@@ -1,6 +1,7 @@
 package io.ottla.broker.records.filter;
 
 import io.ottla.formats.json.JsonSyntax;
+import io.ottla.formats.text.ByteScan;
 import java.io.ByteArrayOutputStream;
 import java.nio.charset.StandardCharsets;
 import java.util.BitSet;
@@ -21,25 +22,29 @@ final class JsonText {
 
   /** Returns the document without surrounding white space, or null if it is not JSON. */
   static @Nullable Bytes root(Bytes stored) {
-    byte[] json = stored.array();
     // The syntax check gives up on deep nesting. Such a document counts as JSON, so that its members can be found.
-    if (JsonSyntax.of(json, stored.from(), stored.to()) == JsonSyntax.OTHER) {
-      return null;
-    }
+    return JsonSyntax.of(stored.array(), stored.from(), stored.to()) == JsonSyntax.OTHER ? null : stripped(stored);
+  }
+
+  /** Returns the bytes without surrounding white space, or null if none remain. */
+  private static @Nullable Bytes stripped(Bytes stored) {
+    byte[] json = stored.array();
     int to = stored.to();
-    while (isBlank(json[to - 1])) {
+    int from = skipBlanks(json, stored.from(), to);
+    while (to > from && isBlank(json[to - 1])) {
       to--;
     }
-    return new Bytes(json, skipBlanks(json, stored.from(), to), to);
+    return from == to ? null : new Bytes(json, from, to);
   }
 
   /**
-   * Returns the value at a path, or null if there is none. Of duplicate names, the last one counts.
+   * Returns the value at a path, or null if there is none. Of duplicate names, the last one counts. The value is JSON,
+   * but the rest of the document may not be.
    *
    * @param namedBranches the index of each object that names the branch of a union, or null. A path may omit that name.
    */
   static @Nullable Bytes find(Bytes stored, List<Step> path, @Nullable BitSet namedBranches) {
-    Bytes value = root(stored);
+    Bytes value = stripped(stored);
     for (int i = 0; i < path.size() && value != null; i++) {
       Bytes child = child(value, path.get(i));
       if (child == null && namesBranch(value, namedBranches)) {
@@ -95,12 +100,20 @@ final class JsonText {
         break;
       }
       int valueEnd = endOfValue(json, value, end);
-      if (content(new Bytes(json, at, nameEnd)).compare(name) == 0) {
+      if (isName(json, at, nameEnd, name)) {
         found = new Bytes(json, value, valueEnd);
       }
       at = skipSeparator(json, valueEnd, end);
     }
     return found;
+  }
+
+  /** Returns whether a quoted string has this text. A string with escapes is longer than its text. */
+  private static boolean isName(byte[] json, int from, int to, Bytes name) {
+    int length = to - from - 2;
+    boolean mayMatch =
+        length == name.length() || (length > name.length() && ByteScan.escaped(json, from + 1, to) < to - 1);
+    return mayMatch && content(new Bytes(json, from, to)).compare(name) == 0;
   }
 
   private static @Nullable Bytes element(Bytes array, int index) {
@@ -131,9 +144,9 @@ final class JsonText {
   }
 
   private static int endOfString(byte[] json, int from, int end) {
-    int at = from + 1;
+    int at = ByteScan.escaped(json, from + 1, end);
     while (at < end && json[at] != '"') {
-      at += json[at] == '\\' ? 2 : 1;
+      at = ByteScan.escaped(json, at + (json[at] == '\\' ? 2 : 1), end);
     }
     return Math.min(end, at + 1);
   }

@@ -154,6 +154,19 @@ class RecordFilterTest {
         .isEqualTo(Truth.of(matches));
   }
 
+  @ParameterizedTest
+  @ValueSource(strings = {"{\"a\":1", "{\"a\":1}x", "{\"a\":1,\"b\":oops}", "{\"b\" 2,\"a\":1}", " ", ""})
+  void aMemberOfInvalidJsonHasNoValue(String text) {
+    assertThat(matchesValue("value.a = 1", text.getBytes(UTF_8))).isFalse();
+    assertThat(matchesValue("value.a != 2", text.getBytes(UTF_8))).isFalse();
+  }
+
+  @Test
+  void aNameWithEscapesIsComparedAsItsText() {
+    assertThat(matchesValue("value.ab = 1", " {\"ab\":2,\"a\\u0062\":1,\"abc\":3} ".getBytes(UTF_8))).isTrue();
+    assertThat(matchesValue("value.an = 1", "{\"\\n\":1}".getBytes(UTF_8))).isFalse();
+  }
+
   @Test
   void extremeValuesAreEvaluated() {
     String deep = "[".repeat(200_000) + "]".repeat(200_000);
