@@ -2,6 +2,7 @@ package io.ottla.common.memory;
 
 import io.ottla.common.error.ErrorCode;
 import io.ottla.common.error.OttlaException;
+import java.nio.ByteBuffer;
 import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 
@@ -21,6 +22,9 @@ public final class HeldMemory implements AutoCloseable {
   private static final int MIN_PAGE = 64 * 1024;
   /** A request yields the CPU each time its reservation has changed by this many bytes in total. */
   private static final int YIELD_BYTES = 256 * 1024;
+  /** Smaller buffers gain too little from a pool, and a response copies them anyway to combine them. */
+  public static final int MIN_POOLED_BYTES = 32 * 1024;
+  private static final CompletableFuture<?> NO_TASKS = CompletableFuture.completedFuture(true);
 
   private final MemoryBudget budget;
   private final MemoryUse use;
@@ -31,6 +35,9 @@ public final class HeldMemory implements AutoCloseable {
   private long reserved;
   private long bytesSinceYield;
   private boolean closed;
+  private BufferPool.@Nullable Loan loan;
+  /** Completes when no abandoned task can use the loan's buffers any more. */
+  private CompletableFuture<?> abandonedTasks = NO_TASKS;
 
   HeldMemory(MemoryBudget budget, MemoryUse use, long headroom) {
     this.budget = budget;
@@ -71,6 +78,22 @@ public final class HeldMemory implements AutoCloseable {
     HeldMemory retained = budget.open(use);
     retained.holdAnyway(bytes());
     var _ = ended.whenComplete((_, _) -> retained.close());
+    synchronized (this) {
+      abandonedTasks = CompletableFuture.allOf(abandonedTasks, ended);
+    }
+  }
+
+  /** Lets {@link #allocate} use a pool. The owner must not close this reservation before the response is written. */
+  public synchronized void borrowFrom(BufferPool pool) {
+    loan = pool.lend();
+  }
+
+  /**
+   * Returns a buffer for bytes that this reservation already holds. The caller must fill it completely, and must not
+   * use it after this reservation is closed.
+   */
+  public synchronized ByteBuffer allocate(int bytes) {
+    return loan == null || bytes < MIN_POOLED_BYTES ? ByteBuffer.allocate(bytes) : loan.allocate(bytes);
   }
 
   /** Sets the held amount to {@code bytes}. Returns false, changing nothing, if the budget denies the increase. */
@@ -205,6 +228,10 @@ public final class HeldMemory implements AutoCloseable {
       held = 0;
       reserved = 0;
       closed = true;
+      BufferPool.Loan ending = loan;
+      if (ending != null) {
+        var _ = abandonedTasks.whenComplete((_, _) -> ending.close());
+      }
     }
   }
 

@@ -104,9 +104,14 @@ public final class LogReader {
    * @throws SliceGoneException if the log has been truncated since the slice was created
    */
   public ByteBuffer verified(LogSlice slice) {
-    ByteBuffer bytes = slice.readFully();
+    return verified(slice, ByteBuffer.allocate(slice.sizeInBytes()));
+  }
+
+  /** Like {@link #verified(LogSlice)}, but fills and returns an empty buffer of the slice's size. */
+  public ByteBuffer verified(LogSlice slice, ByteBuffer bytes) {
+    slice.readInto(bytes);
     try {
-      RecordBatches.verify(bytes);
+      RecordBatches.verify(bytes.flip());
       return bytes;
     } catch (MalformedBatchException e) {
       if (!slice.isEmpty() && slice.generation() != segments.view().generation()) {

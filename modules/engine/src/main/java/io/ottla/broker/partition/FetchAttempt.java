@@ -239,7 +239,7 @@ public final class FetchAttempt {
         }
         return nothing(source);
       }
-      ByteBuffer batches = source.committed().log().reader().verified(slice);
+      ByteBuffer batches = source.committed().log().reader().verified(slice, memory.allocate(slice.sizeInBytes()));
       if (BatchFilter.removeEmpty(batches) || slice.nextOffset() >= source.limit()) {
         return found(source.committed(), BatchFilter.withControls(batches),
             source.committed().aborted(batches, slice, source.position().isolation()));

@@ -1,5 +1,6 @@
 package io.ottla.broker.kafka;
 
+import io.ottla.common.memory.BufferPool;
 import io.ottla.common.memory.HeldMemory;
 import io.ottla.common.memory.MemoryBudget;
 import io.ottla.common.memory.MemoryUse;
@@ -34,6 +35,8 @@ final class FrameMemory {
   /** The objects of a request in progress, the stack of its thread, and a small response. */
   static final int OVERHEAD_BYTES = 8 * 1024;
   private static final long LARGE_BYTES = 4 * 1024 * 1024;
+  /** The pool is outside the heap, where a small container has little space. */
+  private static final long MAX_POOL_BYTES = 32 * 1024 * 1024;
   private static final long MAX_WAIT_MS = 60_000;
   private static final long MAX_POLL_MS = 64;
   private static final long PRIORITY_FROM_MS = 1_000;
@@ -51,6 +54,7 @@ final class FrameMemory {
   private final long maxReservation;
   private final AtomicInteger waiting = new AtomicInteger();
   private final Set<Reservation> withPriority = ConcurrentHashMap.newKeySet();
+  private final BufferPool fetchBuffers;
   private final Share receivingLarge;
   private final Share unauthenticated;
   private long refusedBefore;
@@ -59,6 +63,7 @@ final class FrameMemory {
     this.budget = budget;
     this.maxProduceBytes = maxProduceBytes;
     this.maxReservation = budget.dataFor(budget.largestHolding() / 2);
+    this.fetchBuffers = new BufferPool(Math.min(MAX_POOL_BYTES, budget.largestHolding() / 12));
     this.receivingLarge = new Share(maxReservation);
     this.unauthenticated = new Share(budget.largestHolding() / 8);
   }
@@ -259,7 +264,11 @@ final class FrameMemory {
 
   /** Opens an empty reservation. Only Produce counts as a write, so that stalled writes do not block other requests. */
   HeldMemory open(ApiKeys key) {
-    return budget.open(key == ApiKeys.PRODUCE ? MemoryUse.PRODUCE : MemoryUse.READ);
+    HeldMemory held = budget.open(key == ApiKeys.PRODUCE ? MemoryUse.PRODUCE : MemoryUse.READ);
+    if (key == ApiKeys.FETCH) {
+      held.borrowFrom(fetchBuffers);
+    }
+    return held;
   }
 
   SlowClients slowClients() {

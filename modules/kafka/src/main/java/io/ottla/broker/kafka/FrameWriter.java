@@ -1,9 +1,13 @@
 package io.ottla.broker.kafka;
 
+import io.ottla.common.memory.HeldMemory;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.nio.ByteBuffer;
+import java.nio.channels.WritableByteChannel;
 import java.util.List;
+import java.util.Objects;
+import org.jspecify.annotations.Nullable;
 
 /**
  * A gathering write on a stream. Small buffers are combined into one system call, and large ones are written from where
@@ -12,15 +16,18 @@ import java.util.List;
 final class FrameWriter {
   /** The size of the buffer in which small parts are combined. */
   static final int STAGING_BYTES = 64 * 1024;
-  private static final int LARGE_BYTES = 32 * 1024;
+  private static final int LARGE_BYTES = HeldMemory.MIN_POOLED_BYTES;
   /** The most that the JDK passes to one system call. */
   private static final int CHUNK_BYTES = 128 * 1024;
 
   private final OutputStream out;
+  private final @Nullable WritableByteChannel channel;
   private final Transfer transfer;
 
-  FrameWriter(OutputStream out, Transfer transfer) {
+  /** @param channel the same destination as a blocking channel, or null if the stream encrypts */
+  FrameWriter(OutputStream out, @Nullable WritableByteChannel channel, Transfer transfer) {
     this.out = out;
+    this.channel = channel;
     this.transfer = transfer;
   }
 
@@ -28,7 +35,7 @@ final class FrameWriter {
   void write(List<ByteBuffer> parts) throws IOException {
     transfer.start();
     if (parts.size() == 1 && parts.getFirst().hasArray()) {
-      writeArray(parts.getFirst());
+      writeInPlace(parts.getFirst());
     } else {
       gather(parts);
     }
@@ -44,7 +51,7 @@ final class FrameWriter {
     for (ByteBuffer part : parts) {
       if (isLarge(part)) {
         flush(staging);
-        writeArray(part);
+        writeInPlace(part);
       }
       while (part.hasRemaining()) {
         if (!staging.hasRemaining()) {
@@ -58,19 +65,23 @@ final class FrameWriter {
     flush(staging);
   }
 
-  private static boolean isLarge(ByteBuffer part) {
-    return part.hasArray() && part.remaining() >= LARGE_BYTES;
+  private boolean isLarge(ByteBuffer part) {
+    return (part.hasArray() || channel != null) && part.remaining() >= LARGE_BYTES;
   }
 
   private void flush(ByteBuffer staging) throws IOException {
-    writeArray(staging.flip());
+    writeInPlace(staging.flip());
     staging.clear();
   }
 
-  private void writeArray(ByteBuffer part) throws IOException {
+  private void writeInPlace(ByteBuffer part) throws IOException {
     while (part.hasRemaining()) {
       int length = Math.min(part.remaining(), CHUNK_BYTES);
-      out.write(part.array(), part.arrayOffset() + part.position(), length);
+      if (part.hasArray()) {
+        out.write(part.array(), part.arrayOffset() + part.position(), length);
+      } else {
+        length = Objects.requireNonNull(channel).write(part.slice(part.position(), length));
+      }
       part.position(part.position() + length);
       transfer.advance(length);
     }

@@ -109,7 +109,8 @@ final class KafkaConnection implements SlowClients.Connection {
     ReadAheadInput input = new ReadAheadInput(stream.getInputStream(), socket::setSoTimeout, this::pause,
         services.readAheadMemory(), services.clock());
     FrameReader in = new FrameReader(input, reading);
-    FrameWriter out = new FrameWriter(stream.getOutputStream(), writing);
+    FrameWriter out =
+        new FrameWriter(stream.getOutputStream(), stream instanceof SSLSocket ? null : socket.getChannel(), writing);
     ResponseQueue queue = new ResponseQueue(out, task -> THREADS.newThread(task).start(), this::close, this::completed);
     responses = queue;
     try (var _ = services.memory().slowClients().watch(this, queue::heldBytes)) {

@@ -17,6 +17,7 @@ import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.net.ServerSocket;
 import java.net.Socket;
+import java.nio.channels.ServerSocketChannel;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
@@ -114,7 +115,8 @@ public final class KafkaServer {
 
   private ServerSocket bind(Listener address) {
     try {
-      ServerSocket socket = new ServerSocket();
+      // Only a socket with a channel can be written from direct buffers.
+      ServerSocket socket = ServerSocketChannel.open().socket();
       sockets.add(socket);
       socket.setReuseAddress(true);
       socket.bind(new InetSocketAddress(address.host(), address.port()), BACKLOG);

@@ -97,7 +97,7 @@ class RequestReaderTest {
     }
     KafkaServices services = server.server.services();
     Transfer transfer = new Transfer(() -> 0, 1);
-    FrameWriter out = new FrameWriter(OutputStream.nullOutputStream(), transfer);
+    FrameWriter out = new FrameWriter(OutputStream.nullOutputStream(), null, transfer);
     ResponseQueue responses = new ResponseQueue(out, Runnable::run, e -> events.add(e.toString()), () -> {});
     KafkaListener listener = new KafkaListener(Listener.valueOf("KAFKA://127.0.0.1:0"),
         new KafkaSecurity(false, false, false, true), null, List.of());
