@@ -40,6 +40,22 @@ public final class ByteScan {
     return to;
   }
 
+  /** Returns the index of the first byte with this value. */
+  public static int indexOf(byte[] bytes, int from, int to, byte value) {
+    long pattern = (value & 0xff) * ONES;
+    int at = from;
+    for (; at <= to - Long.BYTES; at += Long.BYTES) {
+      long found = below((long) WORDS.get(bytes, at) ^ pattern, 1);
+      if (found != 0) {
+        return at + Long.numberOfTrailingZeros(found) / Byte.SIZE;
+      }
+    }
+    while (at < to && bytes[at] != value) {
+      at++;
+    }
+    return at;
+  }
+
   /** Returns the index of the first zero byte. */
   public static int zero(byte[] bytes, int from, int to) {
     return firstBelow(bytes, from, to, 1);

@@ -23,6 +23,7 @@ class ByteScanTest {
           bytes[place] = (byte) value;
           assertThat(ByteScan.nonAscii(bytes, 1, 21)).isEqualTo(first(bytes, 1, 21, b -> b > 127));
           assertThat(ByteScan.zero(bytes, 1, 21)).isEqualTo(first(bytes, 1, 21, b -> b == 0));
+          assertThat(ByteScan.indexOf(bytes, 1, 21, (byte) 0xa3)).isEqualTo(first(bytes, 1, 21, b -> b == 0xa3));
           assertThat(ByteScan.escaped(bytes, 1, 21))
               .isEqualTo(first(bytes, 1, 21, b -> b < ' ' || b == '"' || b == '\\'));
         }

@@ -1,5 +1,6 @@
 package io.ottla.broker.records.filter;
 
+import io.ottla.formats.text.ByteScan;
 import java.util.Arrays;
 
 /**
@@ -10,6 +11,14 @@ final class CaseFolding {
   private static final int MAX_SEQUENCE = 4;
   /** The lowest code point that needs a sequence of each length. */
   private static final int[] LOWEST = {0, 0, 0x80, 0x800, 0x10000};
+  /** Maps each byte to itself, except for the capital letters of ASCII. */
+  private static final byte[] ASCII_LOWER_CASE = new byte[256];
+
+  static {
+    for (int b = 0; b < ASCII_LOWER_CASE.length; b++) {
+      ASCII_LOWER_CASE[b] = (byte) (b >= 'A' && b <= 'Z' ? b - 'A' + 'a' : b);
+    }
+  }
 
   private CaseFolding() {
   }
@@ -19,20 +28,28 @@ final class CaseFolding {
     int size = 0;
     int at = 0;
     while (at < text.length()) {
-      if (size + MAX_SEQUENCE > out.length) { // a few letters have a longer encoding in lower case
+      if (size + text.length() - at + MAX_SEQUENCE > out.length) { // a few letters have a longer encoding in lower case
         out = Arrays.copyOf(out, out.length + out.length / 2 + MAX_SEQUENCE);
       }
-      byte first = text.at(at);
-      int codePoint = first < 0 ? codePointAt(text, at) : -1;
+      int ascii = ByteScan.nonAscii(text.array(), text.from() + at, text.to()) - text.from() - at;
+      int codePoint = ascii == 0 ? codePointAt(text, at) : -1;
       if (codePoint < 0) {
-        out[size++] = first >= 'A' && first <= 'Z' ? (byte) (first - 'A' + 'a') : first;
-        at++;
+        int length = Math.max(1, ascii);
+        foldAscii(text.array(), text.from() + at, out, size, length);
+        size += length;
+        at += length;
       } else {
         size = encode(Character.toLowerCase(Character.toUpperCase(codePoint)), out, size);
         at += encodedLength(codePoint);
       }
     }
     return new Bytes(out, 0, size);
+  }
+
+  private static void foldAscii(byte[] source, int from, byte[] target, int to, int length) {
+    for (int i = 0; i < length; i++) {
+      target[to + i] = ASCII_LOWER_CASE[source[from + i] & 0xFF];
+    }
   }
 
   /** Decodes a sequence of two to four bytes, or returns -1 if there is no valid one. */

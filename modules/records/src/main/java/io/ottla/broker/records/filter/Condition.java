@@ -112,8 +112,8 @@ final class Condition {
    */
   private boolean contains(Bytes stored) {
     return substring.occursIn(comparable(stored))
-        || (JsonText.hasEscapes(stored) && JsonText.root(stored) != null
-            && substring.occursIn(comparable(JsonText.unescaped(stored))));
+        || (JsonText.hasEscapes(stored) && substring.occursIn(comparable(JsonText.unescaped(stored)))
+            && JsonText.root(stored) != null);
   }
 
   /**

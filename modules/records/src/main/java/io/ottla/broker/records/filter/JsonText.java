@@ -174,12 +174,12 @@ final class JsonText {
   }
 
   static boolean hasEscapes(Bytes json) {
-    for (int at = 0; at < json.length(); at++) {
-      if (json.at(at) == '\\') {
-        return true;
-      }
-    }
-    return false;
+    return nextEscape(json, 0) < json.length();
+  }
+
+  /** Returns the position of the next backslash, or the length if there is none. */
+  private static int nextEscape(Bytes json, int at) {
+    return ByteScan.indexOf(json.array(), json.from() + at, json.to(), (byte) '\\') - json.from();
   }
 
   /** Replaces each escape sequence by its character. An unpaired surrogate becomes U+FFFD. */
@@ -203,7 +203,9 @@ final class JsonText {
         text.write(control < 0 ? json.at(at + 1) : "\b\f\n\r\t".charAt(control));
         at += 2;
       } else {
-        text.write(json.at(at++));
+        int end = nextEscape(json, at + 1);
+        text.write(json.array(), json.from() + at, end - at);
+        at = end;
       }
     }
     return Bytes.of(text.toByteArray());

@@ -1,5 +1,6 @@
 package io.ottla.broker.records.filter;
 
+import io.ottla.formats.text.ByteScan;
 import java.util.Arrays;
 
 /** A Knuth-Morris-Pratt search, whose time is linear even for repetitive text. */
@@ -20,7 +21,8 @@ final class Substring {
     byte[] array = text.array();
     int matched = 0;
     for (int at = text.from(); at < text.to() && matched < wanted.length; at++) {
-      matched = extend(matched, array[at]);
+      at = matched == 0 ? ByteScan.indexOf(array, at, text.to(), wanted[0]) : at;
+      matched = at < text.to() ? extend(matched, array[at]) : 0;
     }
     return matched == wanted.length;
   }
