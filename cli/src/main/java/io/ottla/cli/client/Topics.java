@@ -9,6 +9,9 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.OptionalInt;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.node.ArrayNode;
@@ -121,6 +124,14 @@ public final class Topics {
     long end = offsets.path("end_offset").asLong();
     return new Offsets(offsets.path("beginning_offset").asLong(), end,
         reply.headers().firstValueAsLong("High-Watermark").orElse(end));
+  }
+
+  /** Returns the offset ranges of these partitions, by partition number. */
+  public SortedMap<Integer, Offsets> offsets(String name, IntStream partitions) {
+    SortedMap<Integer, Offsets> ranges = new TreeMap<>();
+    Concurrently.map(partitions.boxed(), partition -> Map.entry(partition, offsets(name, partition)))
+        .forEach(range -> ranges.put(range.getKey(), range.getValue()));
+    return ranges;
   }
 
   /** Returns the offsets and replicas of all partitions, with one request. */

@@ -1,6 +1,7 @@
 package io.ottla.cli.consume;
 
 import io.ottla.cli.client.ClusterClient;
+import io.ottla.cli.client.Concurrently;
 import io.ottla.cli.client.HeldBack;
 import io.ottla.cli.client.Reply;
 import io.ottla.cli.client.ServerUnreachable;
@@ -88,7 +89,7 @@ public final class ConsumeRun {
    * {@code --follow}, only the record limit applies. Returns the exit code.
    */
   public int run() throws InterruptedException {
-    return run(request.partitions().stream().map(this::span).toList());
+    return run(Concurrently.map(request.partitions().stream(), this::span));
   }
 
   /** The offsets of a partition from {@code start} to the exclusive {@code end}. */

@@ -20,6 +20,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Predicate;
+import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 import tools.jackson.databind.JsonNode;
 
@@ -321,15 +322,15 @@ public final class GroupRun {
     }
     Topics topics = new Topics(client);
     for (String topic : request.topics()) {
-      for (JsonNode described : topics.describe(topic).path("partitions")) {
-        Partition partition = new Partition(topic, described.path("partition").asInt());
-        Topics.Offsets offsets = topics.offsets(topic, partition.number());
+      IntStream numbers = IntStream.range(0, topics.describe(topic).path("partitions").size());
+      topics.offsets(topic, numbers).forEach((number, offsets) -> {
+        Partition partition = new Partition(topic, number);
         long end = request.uncommitted() ? offsets.highWatermark() : offsets.end();
         if (committed.getOrDefault(partition, offsets.beginning()) != end) {
           ends.put(partition, end);
         }
         HeldBack.of(topic, partition.number(), offsets).ifPresent(heldBack::add);
-      }
+      });
     }
     return request.uncommitted() ? List.of() : heldBack;
   }

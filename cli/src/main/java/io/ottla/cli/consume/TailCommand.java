@@ -9,6 +9,7 @@ import io.ottla.cli.command.FilterText;
 import io.ottla.cli.terminal.CommandFailure;
 import io.ottla.cli.terminal.ExitCode;
 import java.util.StringJoiner;
+import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -92,8 +93,7 @@ public final class TailCommand extends ClientCommand {
         .checked(client.read(topicPath() + "/partitions/" + first + "/records?offset=latest&max_records=1", "*/*"));
     StringJoiner id = new StringJoiner(",", partition == null ? "0:" : "",
         "@" + probe.headers().firstValue("Topic-Id").orElseThrow());
-    for (int number = first; number < end; number++) {
-      Offsets offsets = new Topics(client).offsets(topic, number);
+    for (Offsets offsets : new Topics(client).offsets(topic, IntStream.range(first, end)).values()) {
       long readableEnd = isolation.isUncommitted() ? offsets.highWatermark() : offsets.end();
       id.add(Long.toString(Math.max(offsets.beginning(), readableEnd - back)));
     }

@@ -1,5 +1,6 @@
 package io.ottla.cli.groups;
 
+import io.ottla.cli.client.Concurrently;
 import io.ottla.cli.client.Groups;
 import io.ottla.cli.client.HeldBack;
 import io.ottla.cli.command.ClientCommand;
@@ -16,7 +17,6 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
-import java.util.stream.StreamSupport;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
@@ -53,8 +53,8 @@ public final class GroupsCommand extends CommandGroup {
     @Override
     public Integer call() {
       Groups groups = new Groups(client());
-      List<Row> rows = StreamSupport.stream(groups.list().spliterator(), true).flatMap(one -> row(groups, one).stream())
-          .toList();
+      List<Row> rows = Concurrently.map(groups.list().valueStream(), one -> row(groups, one)).stream()
+          .flatMap(Optional::stream).toList();
       if (json) {
         ArrayNode array = Json.array();
         rows.forEach(row -> row.lag()

@@ -1,6 +1,7 @@
 package io.ottla.cli.groups;
 
 import io.ottla.cli.client.ClusterClient;
+import io.ottla.cli.client.Concurrently;
 import io.ottla.cli.client.Groups;
 import io.ottla.cli.client.Maintenance.Partition;
 import io.ottla.cli.client.Topics;
@@ -93,18 +94,21 @@ final class GroupsResetOffsetsCommand extends ClientCommand {
   }
 
   private List<Change> changes(Topics topics, Map<Partition, Long> committed, List<String> started) {
-    List<Change> changes = new ArrayList<>();
+    List<Partition> affected = new ArrayList<>();
     for (Partition partition : partitions(topics, committed, started)) {
-      Long before = committed.get(partition);
-      if (before == null && target.shift != null) {
+      if (!committed.containsKey(partition) && target.shift != null) {
         console().printErr(partition + ": skipped, because the group has no committed offset to shift");
       } else {
-        Offsets range = topics.offsets(partition.topic(), partition.number());
-        long after = Math.clamp(wanted(topics, partition, range, before), range.beginning(), range.highWatermark());
-        changes.add(new Change(partition, before, after));
+        affected.add(partition);
       }
     }
-    return changes;
+    return Concurrently.map(affected.stream(), partition -> change(topics, partition, committed.get(partition)));
+  }
+
+  private Change change(Topics topics, Partition partition, @Nullable Long before) {
+    Offsets range = topics.offsets(partition.topic(), partition.number());
+    long after = Math.clamp(wanted(topics, partition, range, before), range.beginning(), range.highWatermark());
+    return new Change(partition, before, after);
   }
 
   private long wanted(Topics topics, Partition partition, Offsets range, @Nullable Long before) {

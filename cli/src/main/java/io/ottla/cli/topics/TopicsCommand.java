@@ -1,5 +1,6 @@
 package io.ottla.cli.topics;
 
+import io.ottla.cli.client.Concurrently;
 import io.ottla.cli.client.HeldBack;
 import io.ottla.cli.client.Maintenance;
 import io.ottla.cli.client.Topics;
@@ -127,10 +128,8 @@ public final class TopicsCommand extends CommandGroup {
     public Integer call() {
       Topics topics = new Topics(client());
       JsonNode described = topics.describe(topic);
-      List<Partition> partitions = new ArrayList<>();
-      for (JsonNode partition : described.path("partitions")) {
-        partitions.add(partition(topics, partition));
-      }
+      List<Partition> partitions =
+          Concurrently.map(described.path("partitions").valueStream(), partition -> partition(topics, partition));
       if (json) {
         console().print(Json.pretty(withOffsets(described, partitions)));
       } else {
