@@ -3,12 +3,14 @@ package io.ottla.cli;
 import com.sun.net.httpserver.HttpExchange;
 import com.sun.net.httpserver.HttpServer;
 import io.ottla.cli.terminal.Json;
+import io.ottla.formats.Murmur2;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.Base64;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Random;
@@ -190,7 +192,7 @@ final class FakeBroker implements AutoCloseable {
     ArrayNode offsets = answer.putArray("offsets");
     for (JsonNode entry : records) {
       int partition = entry.has("partition") ? entry.path("partition").asInt()
-          : Math.floorMod(entry.path("key").asString().hashCode(), partitions.size());
+          : Murmur2.partition(Base64.getDecoder().decode(entry.path("key").asString("")), partitions.size());
       List<JsonNode> log = partitions.get(partition);
       offsets.addObject().put("partition", partition).put("offset", log.size()).putNull("error_code");
       log.add(((ObjectNode) entry).put("topic", "t").put("partition", partition).put("offset", log.size()));

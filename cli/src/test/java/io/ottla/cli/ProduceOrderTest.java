@@ -15,6 +15,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Random;
 import java.util.stream.Collectors;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import tools.jackson.databind.JsonNode;
@@ -59,6 +60,19 @@ class ProduceOrderTest {
       assertThat(stored).isEqualTo(sent);
       assertThat(broker.requests()).isLessThan(lines.size());
       assertThat(outcome.err()).contains("20,000 records acknowledged");
+    }
+  }
+
+  /** If several lanes wrote to one partition, their requests would overtake each other. */
+  @Test
+  void oneLaneWritesAllKeysOfAPartition() throws IOException {
+    String lines = IntStream.range(0, 5_000).mapToObj(n -> "{\"n\":" + n + "}\n").collect(Collectors.joining());
+    try (FakeBroker broker = new FakeBroker(20)) {
+      assertThat(produce(broker, lines, "--key-field", "n", "--batch", "20").exitCode()).isZero();
+      for (int partition = 0; partition < 20; partition++) {
+        assertThat(broker.partition(partition).stream().map(entry -> Integer.valueOf(text(entry.path("key")))))
+            .isNotEmpty().isSorted();
+      }
     }
   }
 

@@ -96,7 +96,7 @@ public final class ProduceCommand extends ClientCommand {
   @Option(names = "--in-flight", paramLabel = "N", defaultValue = "8",
       description = "Maximum number of batches in flight (default: ${DEFAULT-VALUE}).")
   private int inFlight;
-  @Option(names = "--batch", paramLabel = "RECORDS", defaultValue = "500",
+  @Option(names = "--batch", paramLabel = "RECORDS", defaultValue = "2500",
       description = "Maximum records per request (default: ${DEFAULT-VALUE}).")
   private int batchRecords;
   @Option(names = "--batch-bytes", paramLabel = "BYTES", defaultValue = "524288",

@@ -64,9 +64,9 @@ public final class ProduceRun {
       client.refreshBrokers();
     // If all records go to one partition, keep only one batch in flight to preserve their total order.
     int lanes = request.partition() != null || target.partitions() == 1 ? 1 : request.inFlight();
-    Producer.Options options = new Producer.Options(lanes, request.batchRecords(), request.batchBytes(),
-        new BatchSender.Policy(request.retryFor(), target.keyWindow(), target.maxKeys(), request.retryUnknown(),
-            request.skipRejected()));
+    Producer.Options options = new Producer.Options(lanes, target.partitions(), request.batchRecords(),
+        request.batchBytes(), new BatchSender.Policy(request.retryFor(), target.keyWindow(), target.maxKeys(),
+            request.retryUnknown(), request.skipRejected()));
     this.producer = new Producer(
         new ProduceClient(client, request.topic(), request.acks(), request.delay(), usesKeys, encoding,
             request.input().fromBackup()),

@@ -1,8 +1,8 @@
 package io.ottla.cli.produce;
 
 import io.ottla.cli.produce.Delivery.Entry;
+import io.ottla.formats.Murmur2;
 import java.util.ArrayList;
-import java.util.Arrays;
 import java.util.List;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.atomic.AtomicBoolean;
@@ -12,6 +12,9 @@ import java.util.function.BiConsumer;
  * A batching producer that has several batches in flight but preserves the order of each key. A record goes to the
  * {@link Lane} that its key hashes to, and each lane sends one batch at a time. Records without a key are distributed
  * round-robin. One thread adds records, and each lane has its own virtual thread.
+ *
+ * <p>A request costs the cluster one replicated append for each of its partitions. Keys therefore have the broker's
+ * hash, so that a lane writes to only its share of the partitions.
  */
 final class Producer implements AutoCloseable {
   private static final int IN_MEMORY_KIB = 32 << 10;
@@ -22,13 +25,15 @@ final class Producer implements AutoCloseable {
   private final List<Thread> threads = new ArrayList<>();
   private final Semaphore memoryKib = new Semaphore(IN_MEMORY_KIB);
   private final AtomicBoolean stopped = new AtomicBoolean();
+  private final int keyBuckets;
   private int keyless;
 
   /** @param lanes the number of independent send queues, and therefore the maximum number of batches in flight */
-  record Options(int lanes, int batchRecords, int batchBytes, BatchSender.Policy policy) {}
+  record Options(int lanes, int partitions, int batchRecords, int batchBytes, BatchSender.Policy policy) {}
 
   Producer(ProduceClient client, Options options, Tally tally, BiConsumer<InputRecord, Entry> onAcknowledged) {
     this.tally = tally;
+    this.keyBuckets = Math.max(options.partitions(), options.lanes());
     this.sender = new BatchSender(client, options.policy(), tally, onAcknowledged, this::stopReading);
     for (int i = 0; i < options.lanes(); i++) {
       Lane lane = new Lane(options.batchRecords(), options.batchBytes());
@@ -90,14 +95,9 @@ final class Producer implements AutoCloseable {
     if (partition != null)
       return Math.floorMod(partition, lanes.size());
     if (key != null)
-      return Math.floorMod(mixed(Arrays.hashCode(key)), lanes.size());
+      return Murmur2.partition(key, keyBuckets) % lanes.size();
     // Put consecutive keyless records in the same send queue, so that batches fill up instead of holding one record.
     return Math.floorMod(keyless++ / KEYLESS_RUN, lanes.size());
-  }
-
-  private static int mixed(int hash) {
-    int h = hash * 0x9E3779B9;
-    return h ^ (h >>> 15);
   }
 
   private static int kib(InputRecord input) {

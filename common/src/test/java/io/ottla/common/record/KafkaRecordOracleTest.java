@@ -2,6 +2,7 @@ package io.ottla.common.record;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.ottla.formats.Murmur2;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;

@@ -3,7 +3,7 @@ package io.ottla.broker.records.produce;
 import io.ottla.common.metadata.settings.RecordPart;
 import io.ottla.common.record.BatchBuilder;
 import io.ottla.common.record.Header;
-import io.ottla.common.record.Murmur2;
+import io.ottla.formats.Murmur2;
 import java.nio.ByteBuffer;
 import java.util.AbstractList;
 import java.util.ArrayList;

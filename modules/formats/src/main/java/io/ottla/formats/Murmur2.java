@@ -1,4 +1,4 @@
-package io.ottla.common.record;
+package io.ottla.formats;
 
 /** The murmur2 hash of Kafka's default partitioner, so that a key maps to the same partition as in Kafka's clients. */
 public final class Murmur2 {
