@@ -193,6 +193,10 @@ public final class LeaderState implements RoleState {
     return nextHeartbeatMs;
   }
 
+  void postponeHeartbeat(long ms) {
+    nextHeartbeatMs += ms;
+  }
+
   void broadcastDone(long lastRequestId, long nextMs) {
     lastBroadcastRequestId = lastRequestId;
     nextHeartbeatMs = nextMs;

@@ -48,10 +48,23 @@ public final class Replication {
     }
     expireObservers(leader);
     transfer.tick(leader);
+    if (leader.heartbeatIsDue(now) && maySkipHeartbeat(leader)) {
+      leader.postponeHeartbeat(quorum.config().heartbeatMs());
+    }
     if (leader.heartbeatIsDue(now)) {
       broadcast(leader);
     }
     sendEntries(leader);
+  }
+
+  /**
+   * Heartbeats are most of an idle controller's work. One is unnecessary if every peer has answered a request of the
+   * last interval, and the election timeout also lasts for five of the doubled intervals.
+   */
+  private boolean maySkipHeartbeat(LeaderState leader) {
+    long intervalMs = quorum.config().heartbeatMs();
+    return 2 * intervalMs <= quorum.config().electionMinMs() / 5 && isIdle(leader) && leader.peers().stream()
+        .allMatch(peer -> leader.hasRespondedSince(peer, leader.nextHeartbeatMs() - intervalMs));
   }
 
   /** Returns whether the leader has nothing in progress other than heartbeats. */

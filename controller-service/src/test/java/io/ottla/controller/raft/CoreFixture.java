@@ -302,7 +302,7 @@ final class CoreFixture {
   }
 
   void becomeCandidate() {
-    tick(300);
+    tick(config.electionMinMs());
     grantPreVotes();
     assertThat(role()).isEqualTo(Role.CANDIDATE);
   }

@@ -10,6 +10,8 @@ import io.ottla.controller.raft.RaftMessage.AppendRequest;
 import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /** A leader: its log, its followers' progress, commit (Q20 to Q24, Q48; Raft paper, sections 5.3 and 5.4.2). */
 final class LeaderTest {
@@ -50,6 +52,27 @@ final class LeaderTest {
 
     voter.propose(1, 10);
     assertThat(voter.core.nextTickMs(voter.nowMs) - voter.nowMs).isEqualTo(voter.config.tickMs());
+  }
+
+  @ParameterizedTest
+  @CsvSource({"1000, 0, 10", "1000, 3, 20", "999, 0, 20"})
+  void idleLeaderSkipsEverySecondHeartbeatOnlyIfAllReplyAndTheElectionTimeoutIsLong(int electionMinMs, int silentPeer,
+      int heartbeats) {
+    var voter = new CoreFixture(3);
+    voter.configure(RaftConfigs.withTimeouts(CoreFixture.CONFIG, 100, electionMinMs));
+    voter.becomeActiveLeader();
+    int received = 0;
+    for (int ms = -1_000; ms < 2_000; ms += 10) {
+      voter.tick(10);
+      for (AppendRequest heartbeat : voter.taken(AppendRequest.class)) {
+        int peer = heartbeat.envelope().to().nodeId();
+        received += peer == 2 && ms >= 0 ? 1 : 0;
+        if (peer != silentPeer) {
+          voter.acknowledge(heartbeat);
+        }
+      }
+    }
+    assertThat(received).isEqualTo(heartbeats);
   }
 
   @Test

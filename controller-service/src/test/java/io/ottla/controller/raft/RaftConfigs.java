@@ -31,4 +31,12 @@ public final class RaftConfigs {
         of.maxAppendEntries(), of.maxAppendBytes(), of.maxEntryBytes(), of.maxUncommittedBytes(),
         of.snapshotChunkBytes(), of.snapshotChunkTimeoutMs() * factor, of.logTailEntries());
   }
+
+  /** The same limits with another heartbeat interval and election timeout. */
+  static RaftConfig withTimeouts(RaftConfig of, int heartbeatMs, int electionMinMs) {
+    return new RaftConfig(of.tickMs(), heartbeatMs, electionMinMs, 2 * electionMinMs, of.voteRoundMs(),
+        of.retryMinMs(), of.retryMaxMs(), 2 * electionMinMs, of.appendTimeoutMs(), of.maxInFlight(),
+        of.maxInFlightBytes(), of.maxAppendEntries(), of.maxAppendBytes(), of.maxEntryBytes(),
+        of.maxUncommittedBytes(), of.snapshotChunkBytes(), of.snapshotChunkTimeoutMs(), of.logTailEntries());
+  }
 }
