@@ -12,6 +12,8 @@ import org.jspecify.annotations.Nullable;
  */
 final class Lane {
   private static final long LINGER_MS = 3;
+  /** A steady stream never pauses, and would otherwise be held back until a batch is full. */
+  private static final long MAX_LINGER_NANOS = TimeUnit.MILLISECONDS.toNanos(100);
   private final LinkedBlockingQueue<InputRecord> queue = new LinkedBlockingQueue<>();
   private final int maxRecords;
   private final int maxBytes;
@@ -39,8 +41,9 @@ final class Lane {
   List<InputRecord> nextBatch() throws InterruptedException {
     List<InputRecord> batch = new ArrayList<>();
     InputRecord first = first();
+    long firstNanos = System.nanoTime();
     int bytes = 0;
-    for (InputRecord next = first; next != null; next = more()) {
+    for (InputRecord next = first; next != null; next = more(firstNanos)) {
       if (!batch.isEmpty() && bytes + next.bytes() > maxBytes) {
         carriedOver = next;
         break;
@@ -65,7 +68,8 @@ final class Lane {
     return carried;
   }
 
-  private @Nullable InputRecord more() throws InterruptedException {
-    return queue.poll(closed ? 0 : LINGER_MS, TimeUnit.MILLISECONDS);
+  private @Nullable InputRecord more(long firstNanos) throws InterruptedException {
+    boolean lingers = !closed && System.nanoTime() - firstNanos < MAX_LINGER_NANOS;
+    return queue.poll(lingers ? LINGER_MS : 0, TimeUnit.MILLISECONDS);
   }
 }
