@@ -12,6 +12,8 @@ import java.util.Set;
  * allocated for it. The buffer is small because every idle connection has one. Not thread-safe.
  */
 final class FrameReader {
+  /** The JDK reads a channel through a direct buffer of the requested size, and caches that buffer per thread. */
+  private static final int MAX_READ_BYTES = 128 * 1024;
   private static final int BUFFER_BYTES = 256;
   /** The API key, the API version and the correlation ID. */
   private static final int PREFIX_BYTES = 8;
@@ -86,7 +88,7 @@ final class FrameReader {
   }
 
   private int read(byte[] into, int offset) throws IOException {
-    int read = in.read(into, offset, into.length - offset);
+    int read = in.read(into, offset, Math.min(into.length - offset, MAX_READ_BYTES));
     if (read < 0) {
       throw new EOFException();
     }

@@ -17,7 +17,7 @@ final class FrameWriter {
   /** The size of the buffer in which small parts are combined. */
   static final int STAGING_BYTES = 64 * 1024;
   private static final int LARGE_BYTES = HeldMemory.MIN_POOLED_BYTES;
-  /** The most that the JDK passes to one system call. */
+  /** The JDK copies an array through a direct buffer of the size of the write, and caches that buffer per thread. */
   private static final int CHUNK_BYTES = 128 * 1024;
 
   private final OutputStream out;
