@@ -7,9 +7,11 @@ ARG JDK_IMAGE=eclipse-temurin:25-jdk
 FROM ${JDK_IMAGE} AS runtime
 # The applications need java.se, jdk.jfr, jdk.management, jdk.net and jdk.unsupported. The other modules provide
 # character sets, security providers, jcmd, remote JMX, debugging, and what common Java agents need. The class data
-# sharing archive shortens the start of the command-line tool.
+# sharing archive shortens the start of the command-line tool. If one of the JDK's configured security providers is
+# missing, the search for it loads those of Bouncy Castle, which is slow.
 RUN jlink --no-header-files --no-man-pages --output /runtime --add-modules \
       "java.se,jdk.jfr,jdk.management,jdk.net,jdk.unsupported,jdk.charsets,jdk.crypto.cryptoki,jdk.security.auth,\
+jdk.security.jgss,java.smartcardio,\
 jdk.jcmd,jdk.management.agent,jdk.management.jfr,jdk.jdwp.agent,jdk.httpserver,jdk.naming.dns,jdk.zipfs" \
     && /runtime/bin/java -Xshare:dump
 

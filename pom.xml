@@ -85,8 +85,8 @@
     <lit.version>3.3.3</lit.version>
     <!-- No later version of uPlot is available as a Maven artifact. -->
     <uplot.version>1.6.30</uplot.version>
-    <!-- kafka-clients uses the same libraries. They decode the batches of clients, so keep them newer than Kafka's. -->
     <bouncycastle.version>1.87</bouncycastle.version>
+    <!-- kafka-clients uses the same libraries. They decode the batches of clients, so keep them newer than Kafka's. -->
     <zstd.version>1.6.0-3</zstd.version>
     <lz4.version>1.17.1</lz4.version>
     <snappy.version>1.1.10.13</snappy.version>

@@ -58,8 +58,8 @@ public final class Replication {
   }
 
   /**
-   * Heartbeats are most of an idle controller's work. One is unnecessary if every peer has answered a request of the
-   * last interval, and the election timeout also lasts for five of the doubled intervals.
+   * Heartbeats are most of an idle controller's work. One is unnecessary if every peer has responded to a request of
+   * the last interval, and the election timeout also lasts for five of the doubled intervals.
    */
   private boolean maySkipHeartbeat(LeaderState leader) {
     long intervalMs = quorum.config().heartbeatMs();

@@ -7,7 +7,7 @@ import io.ottla.common.wire.broker.HeartbeatResponse;
  * It would otherwise date records by its own clock alone, and if that clock is behind, the next leader would delete
  * them early (P47).
  *
- * <p>The controller needs the clocks of most brokers, which may be gone for good. Every running broker reports its
+ * <p>The controller needs the clocks of most brokers, which may never return. Every running broker reports its
  * clock within one session timeout, so the wait ends when one active controller has responded for that long. Not
  * thread-safe.
  */
