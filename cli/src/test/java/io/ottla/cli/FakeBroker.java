@@ -191,8 +191,8 @@ final class FakeBroker implements AutoCloseable {
     ObjectNode answer = Json.object();
     ArrayNode offsets = answer.putArray("offsets");
     for (JsonNode entry : records) {
-      int partition = entry.has("partition") ? entry.path("partition").asInt()
-          : Murmur2.partition(Base64.getDecoder().decode(entry.path("key").asString("")), partitions.size());
+      byte[] key = Base64.getDecoder().decode(entry.path("key").asString(""));
+      int partition = entry.path("partition").asInt(key.length == 0 ? 0 : Murmur2.partition(key, partitions.size()));
       List<JsonNode> log = partitions.get(partition);
       offsets.addObject().put("partition", partition).put("offset", log.size()).putNull("error_code");
       log.add(((ObjectNode) entry).put("topic", "t").put("partition", partition).put("offset", log.size()));

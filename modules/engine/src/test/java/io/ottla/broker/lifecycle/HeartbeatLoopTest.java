@@ -6,7 +6,9 @@ import io.ottla.broker.catalog.CatalogOf;
 import io.ottla.broker.catalog.MetadataLog;
 import io.ottla.common.time.TimeInterval;
 import io.ottla.common.wire.broker.HeartbeatResponse;
+import java.lang.reflect.Proxy;
 import java.util.List;
+import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 
 /** When a broker without a recorded time asks to be unfenced (P47). */
@@ -23,11 +25,15 @@ class HeartbeatLoopTest {
   private HeartbeatLoop start() {
     session.joined("cluster");
     session.registered(1);
-    return new HeartbeatLoop(session, null, clock, 750, () -> 1, () -> true, () -> StorageReport.NONE, () -> null,
-        _ -> {});
+    ControllerCalls controllers = (ControllerCalls) Proxy.newProxyInstance(getClass().getClassLoader(),
+        new Class<?>[] {ControllerCalls.class}, (_, _, _) -> {
+          throw new AssertionError("the test delivers the responses itself");
+        });
+    return new HeartbeatLoop(session, controllers, clock, 750, () -> 1, () -> true, () -> StorageReport.NONE,
+        () -> null, _ -> {});
   }
 
-  private void respond(HeartbeatLoop loop, long term, TimeInterval clocks) {
+  private void respond(HeartbeatLoop loop, long term, @Nullable TimeInterval clocks) {
     loop.onResponse(session.now(), new HeartbeatResponse(true, false, true, term, 1, clocks));
   }
 
