@@ -3,6 +3,7 @@ package io.ottla.broker.catalog;
 import io.ottla.common.metadata.EntryId;
 import io.ottla.common.metadata.MetadataImage;
 import java.time.Duration;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.locks.Condition;
 import java.util.concurrent.locks.ReentrantLock;
 import org.jspecify.annotations.Nullable;
@@ -17,7 +18,8 @@ public final class MetadataCatalog {
   private volatile MetadataImage image = MetadataImage.EMPTY;
   private volatile MetadataImage replayed = MetadataImage.EMPTY;
   private volatile EntryId lastEntry = EntryId.NONE;
-  private volatile long commitIndex;
+  /** Needs no lock, because waiting requests must not delay the heartbeat thread. */
+  private final AtomicLong commitIndex = new AtomicLong();
   private volatile boolean closed;
 
   /** Returns the latest image that all listeners have processed. It is empty until the broker may act on an image. */
@@ -43,7 +45,7 @@ public final class MetadataCatalog {
 
   /** Returns the highest metadata commit index known to this broker. */
   public long commitIndex() {
-    return commitIndex;
+    return commitIndex.get();
   }
 
   /** Waits until the image includes the given metadata log index. Returns false on timeout or shutdown. */
@@ -72,7 +74,7 @@ public final class MetadataCatalog {
     try {
       image = next;
       replayed = next;
-      commitIndex = Math.max(commitIndex, next.index());
+      updateCommitIndex(next.index());
       advanced.signalAll();
     } finally {
       lock.unlock();
@@ -89,12 +91,7 @@ public final class MetadataCatalog {
 
   /** Records a commit index that a controller has reported. */
   public void updateCommitIndex(long index) {
-    lock.lock();
-    try {
-      commitIndex = Math.max(commitIndex, index);
-    } finally {
-      lock.unlock();
-    }
+    commitIndex.accumulateAndGet(index, Math::max);
   }
 
   void close() {

@@ -6,8 +6,12 @@ import io.ottla.common.wire.broker.DiskReport;
 import io.ottla.common.wire.broker.HeartbeatRequest;
 import io.ottla.common.wire.broker.HeartbeatResponse;
 import io.ottla.common.wire.broker.LatencyReport;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.ExecutionException;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.function.LongSupplier;
@@ -19,6 +23,9 @@ import org.slf4j.LoggerFactory;
 /**
  * Sends periodic heartbeats to the active controller from a dedicated platform thread. A heartbeat reports the applied
  * metadata index and whether the broker wants to shut down.
+ *
+ * <p>The thread shares no lock with the requests that wait for it. The JVM can hand a lock to a virtual thread that
+ * gets no carrier for seconds, and the broker's session would expire meanwhile.
  */
 public final class HeartbeatLoop implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(HeartbeatLoop.class);
@@ -44,13 +51,14 @@ public final class HeartbeatLoop implements AutoCloseable {
   private final Consumer<Throwable> fatal;
   private final Thread thread = new Thread(this::run, "ottla-heartbeat");
   private final Semaphore wakeups = new Semaphore(0);
-  private final Object monitor = new Object();
-  private boolean wantShutdown;
-  private boolean mayShutDown;
+  private final CountDownLatch shutdownDecided = new CountDownLatch(1);
+  /** The commit indexes of the heartbeat that has not started yet, and of the one that started last. */
+  private volatile CompletableFuture<Long> nextBeat = new CompletableFuture<>();
+  private volatile CompletableFuture<Long> startedBeat = nextBeat;
+  private volatile boolean wantShutdown;
+  private volatile boolean mayShutDown;
+  private volatile boolean closed;
   private boolean lostHistoryLogged;
-  private boolean closed;
-  private long startedBeats;
-  private long completedBeats;
   private long committed = NO_RESPONSE;
   private volatile long lastBeatMs;
   private volatile Consumer<HeartbeatResponse> observer = _ -> {};
@@ -114,18 +122,12 @@ public final class HeartbeatLoop implements AutoCloseable {
    * @return the commit index, or {@link #NO_RESPONSE}
    */
   public long fetchCommitIndex(long maxWaitMs) throws InterruptedException {
-    long deadlineMs = clock.millis() + maxWaitMs;
-    synchronized (monitor) {
-      long mine = startedBeats + 1;
-      sendNow();
-      while (completedBeats < mine) {
-        long left = deadlineMs - clock.millis();
-        if (closed || left <= 0) {
-          return NO_RESPONSE;
-        }
-        monitor.wait(left);
-      }
-      return committed;
+    CompletableFuture<Long> beat = nextBeat;
+    sendNow();
+    try {
+      return closed ? NO_RESPONSE : beat.get(maxWaitMs, TimeUnit.MILLISECONDS);
+    } catch (ExecutionException | TimeoutException e) {
+      return NO_RESPONSE;
     }
   }
 
@@ -136,33 +138,18 @@ public final class HeartbeatLoop implements AutoCloseable {
 
   /** Requests a controlled shutdown and waits. Returns whether the controller permitted the shutdown in time. */
   public boolean awaitControlledShutdown(long maxWaitMs) throws InterruptedException {
-    long deadlineMs = clock.millis() + maxWaitMs;
     requestShutdown();
-    synchronized (monitor) {
-      while (!mayShutDown && !closed) {
-        long left = deadlineMs - clock.millis();
-        if (left <= 0) {
-          return false;
-        }
-        monitor.wait(left);
-      }
-      return mayShutDown;
-    }
+    return shutdownDecided.await(maxWaitMs, TimeUnit.MILLISECONDS) && mayShutDown;
   }
 
   private void run() {
     try {
       while (pause()) {
         lastBeatMs = clock.millis();
-        synchronized (monitor) {
-          startedBeats++;
-        }
-        long commitIndex = beat();
-        synchronized (monitor) {
-          completedBeats = startedBeats;
-          committed = commitIndex;
-          monitor.notifyAll();
-        }
+        startedBeat = nextBeat;
+        nextBeat = new CompletableFuture<>();
+        committed = beat();
+        startedBeat.complete(committed);
       }
     } catch (InterruptedException e) {
       LOG.debug("event=heartbeats_interrupted");
@@ -175,30 +162,20 @@ public final class HeartbeatLoop implements AutoCloseable {
     TimeUnit.MILLISECONDS.sleep(Math.clamp(lastBeatMs + MIN_INTERVAL_MS - clock.millis(), 0, MIN_INTERVAL_MS));
     wakeups.tryAcquire(nextIntervalMs(), TimeUnit.MILLISECONDS);
     wakeups.drainPermits();
-    synchronized (monitor) {
-      return !closed;
-    }
+    return !closed;
   }
 
   private int nextIntervalMs() {
-    synchronized (monitor) {
-      if (wantShutdown) {
-        return Math.min(intervalMs, SHUTDOWN_INTERVAL_MS);
-      }
-      return committed == NO_RESPONSE || session.fenced() ? Math.min(intervalMs, RETRY_INTERVAL_MS) : intervalMs;
+    if (wantShutdown) {
+      return Math.min(intervalMs, SHUTDOWN_INTERVAL_MS);
     }
-  }
-
-  private boolean wantsShutdown() {
-    synchronized (monitor) {
-      return wantShutdown;
-    }
+    return committed == NO_RESPONSE || session.fenced() ? Math.min(intervalMs, RETRY_INTERVAL_MS) : intervalMs;
   }
 
   HeartbeatRequest request() {
     StorageReport report = storage.get();
     return new HeartbeatRequest(session.clusterId(), session.brokerId(), session.brokerEpoch(),
-        appliedIndex.getAsLong(), !ready.getAsBoolean() || firstComparison.isAwaited(), wantsShutdown(),
+        appliedIndex.getAsLong(), !ready.getAsBoolean() || firstComparison.isAwaited(), wantShutdown,
         report.offlineDirectoryIds(), report.lostReplicas(), report.replicaDirectories(), clock.wallMs(),
         disks.next(clock.millis()), latency.get(), report.fullDirectories(), session.lastEntry());
   }
@@ -226,17 +203,13 @@ public final class HeartbeatLoop implements AutoCloseable {
   }
 
   boolean mayShutDown() {
-    synchronized (monitor) {
-      return mayShutDown;
-    }
+    return mayShutDown;
   }
 
   /** Requests a controlled shutdown in all following heartbeats. */
   void requestShutdown() {
-    synchronized (monitor) {
-      wantShutdown = true;
-      wakeups.release();
-    }
+    wantShutdown = true;
+    wakeups.release();
   }
 
   /** Sends one heartbeat and returns the metadata commit index, or {@link #NO_RESPONSE}. */
@@ -247,7 +220,7 @@ public final class HeartbeatLoop implements AutoCloseable {
       onResponse(sentAt, response);
       return response.commitIndex();
     } catch (OttlaException e) {
-      if (e.code() == ErrorCode.UNKNOWN_BROKER && wantsShutdown()) {
+      if (e.code() == ErrorCode.UNKNOWN_BROKER && wantShutdown) {
         // The broker was decommissioned, so the controller unregistered it as soon as it was fenced.
         shutdownPermitted();
         return NO_RESPONSE;
@@ -272,16 +245,14 @@ public final class HeartbeatLoop implements AutoCloseable {
       LOG.error("event=metadata_history_lost reason=\"{}\"", rejection.getMessage());
     }
     lostHistoryLogged = true;
-    if (wantsShutdown()) {
+    if (wantShutdown) {
       shutdownPermitted();
     }
   }
 
   private void shutdownPermitted() {
-    synchronized (monitor) {
-      mayShutDown = true;
-      monitor.notifyAll();
-    }
+    mayShutDown = true;
+    shutdownDecided.countDown();
   }
 
   private void logFencingChange(HeartbeatResponse response) {
@@ -293,10 +264,10 @@ public final class HeartbeatLoop implements AutoCloseable {
 
   @Override
   public void close() {
-    synchronized (monitor) {
-      closed = true;
-      monitor.notifyAll();
-    }
+    closed = true;
+    nextBeat.complete(NO_RESPONSE);
+    startedBeat.complete(NO_RESPONSE);
+    shutdownDecided.countDown();
     wakeups.release();
     try {
       thread.join(5_000);

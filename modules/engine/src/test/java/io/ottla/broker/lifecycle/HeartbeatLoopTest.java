@@ -8,10 +8,11 @@ import io.ottla.common.time.TimeInterval;
 import io.ottla.common.wire.broker.HeartbeatResponse;
 import java.lang.reflect.Proxy;
 import java.util.List;
+import java.util.concurrent.Callable;
+import java.util.concurrent.atomic.AtomicLong;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 
-/** When a broker without a recorded time asks to be unfenced (P47). */
 class HeartbeatLoopTest {
   private static final int SESSION_MS = 3_000;
   private static final long TRUE_MS = 1_800_000_000_000L;
@@ -23,12 +24,16 @@ class HeartbeatLoopTest {
       new BrokerSession(1, SESSION_MS, clock, clock::wallMs, new CatalogOf(MetadataLog.withBrokers(1)).catalog());
 
   private HeartbeatLoop start() {
+    return start(() -> {
+      throw new AssertionError("the test delivers the responses itself");
+    });
+  }
+
+  private HeartbeatLoop start(Callable<HeartbeatResponse> responses) {
     session.joined("cluster");
     session.registered(1);
     ControllerCalls controllers = (ControllerCalls) Proxy.newProxyInstance(getClass().getClassLoader(),
-        new Class<?>[] {ControllerCalls.class}, (_, _, _) -> {
-          throw new AssertionError("the test delivers the responses itself");
-        });
+        new Class<?>[] {ControllerCalls.class}, (_, _, _) -> responses.call());
     return new HeartbeatLoop(session, controllers, clock, 750, () -> 1, () -> true, () -> StorageReport.NONE,
         () -> null, _ -> {});
   }
@@ -69,5 +74,21 @@ class HeartbeatLoopTest {
   void aBrokerThatKnowsTheTimeDoesNotWait() {
     clock.onClocksCompared(TimeInterval.exactly(TRUE_MS), nowMs);
     assertThat(start().request().wantFence()).isFalse();
+  }
+
+  @Test
+  void aQueryOfTheCommitIndexWaitsForAHeartbeatThatStartsAfterIt() throws InterruptedException {
+    AtomicLong commitIndex = new AtomicLong();
+    HeartbeatLoop loop = start(() -> new HeartbeatResponse(true, false, true, 1, commitIndex.get(), null));
+    assertThat(loop.fetchCommitIndex(1)).isEqualTo(HeartbeatLoop.NO_RESPONSE);
+    try (loop) {
+      loop.start();
+      for (int i = 0; i < 20; i++) {
+        long expected = commitIndex.incrementAndGet();
+        assertThat(loop.fetchCommitIndex(60_000)).isEqualTo(expected);
+      }
+    }
+    assertThat(loop.fetchCommitIndex(Long.MAX_VALUE)).isEqualTo(HeartbeatLoop.NO_RESPONSE);
+    assertThat(loop.awaitControlledShutdown(Long.MAX_VALUE)).isFalse();
   }
 }
