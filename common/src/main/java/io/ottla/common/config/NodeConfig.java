@@ -230,7 +230,7 @@ public record NodeConfig(
   public record QuorumTiming(
       @Name("controller.quorum.heartbeat.interval.ms") @DefaultValue("100") @Positive(message = COUNT)
       @Doc("The time in milliseconds between a Raft leader's heartbeats. An idle leader skips every second one while "
-          + "all followers reply, if the value is at most a tenth of the minimum election timeout.")
+          + "all followers respond, if the value is at most a tenth of the minimum election timeout.")
       int heartbeatMs,
       @Name("controller.quorum.election.timeout.min.ms") @DefaultValue("1000") @Positive(message = COUNT)
       @Doc("The lower bound of the randomized election timeout, in milliseconds.") int electionMinMs,
