@@ -12,9 +12,13 @@ import java.io.OutputStream;
 import java.io.PrintStream;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -79,6 +83,34 @@ class ConsumeOutputTest {
           "--follow", "--server", broker.url());
       assertThat(exitCode).isEqualTo(ExitCode.NOT_FOUND);
       assertThat(errors.toString(StandardCharsets.UTF_8)).contains("Topic t is another one.");
+    }
+  }
+
+  @Test
+  void followingHoldsAtMostEightPagesOfManyPartitions() throws IOException {
+    int partitions = 60;
+    try (FakeBroker broker = new FakeBroker(partitions)) {
+      String input = IntStream.range(0, partitions).mapToObj(number -> "{\"value\":1,\"partition\":" + number + "}\n")
+          .collect(Collectors.joining());
+      assertThat(new Cli(home).input(input)
+          .run("produce", "t", "--input", "record", "--keep-partitions", "--server", broker.url()).exitCode()).isZero();
+      List<Integer> unprintedPages = new ArrayList<>();
+      OutputStream counting = new OutputStream() {
+        @Override
+        public void write(int b) {
+          if (b == '\n') {
+            unprintedPages.add(broker.pages() - unprintedPages.size());
+          }
+        }
+      };
+      broker.hideEnds();
+      Console console = new Console(new ByteArrayInputStream(new byte[0]),
+          new PrintStream(counting, true, StandardCharsets.UTF_8), new PrintStream(new ByteArrayOutputStream()),
+          Console.Terminals.NONE, false);
+      int exitCode = Ottla.run(new Context(console, home, "java", Map.of()), "consume", "t", "--from-beginning",
+          "--follow", "--max", Integer.toString(partitions), "--server", broker.url());
+      assertThat(exitCode).isEqualTo(ExitCode.OK);
+      assertThat(unprintedPages).hasSize(partitions).allMatch(pages -> pages <= 8);
     }
   }
 }

@@ -34,7 +34,9 @@ final class FakeBroker implements AutoCloseable {
   private final List<String> faults = new ArrayList<>();
   private final Random random = new Random(42);
   private int requests;
+  private int pages;
   private volatile long logStart;
+  private volatile boolean hidesEnds;
   private volatile String topicId = "first";
 
   FakeBroker(int partitionCount) throws IOException {
@@ -66,6 +68,11 @@ final class FakeBroker implements AutoCloseable {
   /** Deletes the records before an offset in all partitions, for the consumer group. */
   void trim(long before) {
     logStart = before;
+  }
+
+  /** Reports every partition as empty, as if its records arrived after a client has asked for the offsets. */
+  void hideEnds() {
+    hidesEnds = true;
   }
 
   long logStart() {
@@ -108,6 +115,11 @@ final class FakeBroker implements AutoCloseable {
     return requests;
   }
 
+  /** Returns the number of read responses that had records. */
+  synchronized int pages() {
+    return pages;
+  }
+
   @Override
   public void close() {
     server.stop(0);
@@ -130,7 +142,7 @@ final class FakeBroker implements AutoCloseable {
     if ("POST".equals(exchange.getRequestMethod())) {
       answer = produce(Json.parse(body).path("records"));
     } else if (path.endsWith("/offsets")) {
-      int end = partition(partitionOf(path)).size();
+      int end = hidesEnds ? 0 : partition(partitionOf(path)).size();
       answer =
           Json.object().put("beginning_offset", Math.min(logStart, end)).put("end_offset", end + group().markers());
     } else if (path.endsWith("/records")) {
@@ -140,7 +152,7 @@ final class FakeBroker implements AutoCloseable {
         answer = Json.object().put("error_code", 40_403).put("message", "Topic t is another one.").put("outcome",
             "refused");
       } else {
-        answer = page(path, query);
+        answer = page(exchange, path, query);
       }
     } else {
       answer = describe();
@@ -152,8 +164,12 @@ final class FakeBroker implements AutoCloseable {
 
   static void answer(HttpExchange exchange, int status, Object answer) throws IOException {
     byte[] bytes = Json.compact(answer).getBytes(StandardCharsets.UTF_8);
-    exchange.sendResponseHeaders(status, bytes.length);
-    exchange.getResponseBody().write(bytes);
+    if (exchange.getRequestMethod().equals("HEAD")) {
+      exchange.sendResponseHeaders(status, -1);
+    } else {
+      exchange.sendResponseHeaders(status, bytes.length);
+      exchange.getResponseBody().write(bytes);
+    }
     exchange.close();
   }
 
@@ -201,12 +217,16 @@ final class FakeBroker implements AutoCloseable {
     return answer;
   }
 
-  private synchronized JsonNode page(String path, String query) {
+  private synchronized JsonNode page(HttpExchange exchange, String path, String query) {
     List<JsonNode> log = partitions.get(partitionOf(path));
     int offset = Integer.parseInt(Arrays.stream(query.split("&")).filter(part -> part.startsWith("offset=")).findFirst()
         .orElseThrow().substring("offset=".length()));
     ArrayNode answer = Json.mapper().createArrayNode();
     log.subList(offset, Math.min(log.size(), offset + 100)).forEach(answer::add);
+    exchange.getResponseHeaders().add("Next-Offset", Integer.toString(offset + answer.size()));
+    if (exchange.getRequestMethod().equals("GET") && !answer.isEmpty()) {
+      pages++;
+    }
     return answer;
   }
 }

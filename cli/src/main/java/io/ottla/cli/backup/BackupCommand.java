@@ -1,5 +1,6 @@
 package io.ottla.cli.backup;
 
+import io.ottla.cli.client.HttpTransport;
 import io.ottla.cli.command.ClientCommand;
 import io.ottla.cli.command.Durations;
 import io.ottla.cli.terminal.CommandFailure;
@@ -43,6 +44,7 @@ public final class BackupCommand extends ClientCommand {
     if (withoutRecords && spec().commandLine().getParseResult().hasMatchedOption("--transaction-wait")) {
       throw new IllegalArgumentException("--transaction-wait cannot be combined with --without-records");
     }
+    HttpTransport.useLargeBuffers();
     try {
       return new Backup(console(), client(), withoutUsers ? null : server.credentials(context()), transactionWait)
           .write(directory, !withoutSchemas, !withoutRecords);

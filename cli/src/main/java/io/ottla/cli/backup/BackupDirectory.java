@@ -19,6 +19,7 @@ import java.nio.file.attribute.FileAttribute;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.util.Set;
 import java.util.stream.Stream;
+import java.util.zip.Deflater;
 import java.util.zip.GZIPInputStream;
 import java.util.zip.GZIPOutputStream;
 import tools.jackson.core.JacksonException;
@@ -63,7 +64,15 @@ record BackupDirectory(Path path) {
   OutputStream appendRecords(String topic) throws IOException {
     OutputStream file = Channels.newOutputStream(Files.newByteChannel(recordsFile(topic),
         Set.of(StandardOpenOption.CREATE, StandardOpenOption.APPEND), FOR_OWNER_ONLY));
-    return new BufferedOutputStream(new GZIPOutputStream(file, BUFFER_BYTES), BUFFER_BYTES);
+    return new BufferedOutputStream(new FastGzip(file), BUFFER_BYTES);
+  }
+
+  /** The default compression level would take most of a backup's time. */
+  private static final class FastGzip extends GZIPOutputStream {
+    FastGzip(OutputStream out) throws IOException {
+      super(out, BUFFER_BYTES);
+      def.setLevel(Deflater.BEST_SPEED);
+    }
   }
 
   InputStream readRecords(String topic) throws IOException {

@@ -24,6 +24,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 import tools.jackson.databind.JsonNode;
 
@@ -96,9 +97,10 @@ final class RecordBackup {
           earlier = restart(topic.name(), "");
         }
         List<ConsumeRun.Range> ranges = new ArrayList<>();
-        for (int number = 0; number < topic.partitions(); number++) {
-          // Each transaction below the last stable offset is decided, so it is part of every later point.
-          Offsets offsets = topics.offsets(topic.name(), number);
+        // Each transaction below the last stable offset is decided, so it is part of every later point.
+        for (var partition : topics.offsets(topic.name(), IntStream.range(0, topic.partitions())).entrySet()) {
+          int number = partition.getKey();
+          Offsets offsets = partition.getValue();
           ranges.add(new ConsumeRun.Range(number, earlier.next(number, offsets), offsets.end()));
         }
         String topicId = append(topic.name(), earlier.topicId(), ranges, (_, _) -> true);
@@ -146,9 +148,10 @@ final class RecordBackup {
     }
     List<ConsumeRun.Range> ranges = new ArrayList<>();
     List<OmittedRecords> omitted = new ArrayList<>();
-    for (int number = 0; number < ends.partitions().size(); number++) {
+    for (var partition : topics.offsets(topic, IntStream.range(0, ends.partitions().size())).entrySet()) {
+      int number = partition.getKey();
       BackupPoint.End end = ends.partitions().get(number);
-      Offsets current = topics.offsets(topic, number);
+      Offsets current = partition.getValue();
       // The readable end is below the point only if a transaction has outlasted the wait.
       ranges.add(new ConsumeRun.Range(number, earlier.next(number, current),
           Math.min(end.highWatermark(), current.end())));

@@ -6,7 +6,6 @@ import io.ottla.cli.client.Maintenance.Changes;
 import io.ottla.cli.client.Reply;
 import io.ottla.cli.client.Topics;
 import io.ottla.cli.client.Topics.NewTopic;
-import io.ottla.cli.client.Topics.Offsets;
 import io.ottla.cli.produce.Encoding;
 import io.ottla.cli.produce.InputOptions;
 import io.ottla.cli.produce.ProduceRun;
@@ -25,13 +24,14 @@ import java.util.List;
 import java.util.Map;
 import java.util.OptionalInt;
 import java.util.function.Consumer;
+import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 import tools.jackson.databind.JsonNode;
 
 /** Restores one topic at a time: creates it, and then loads and counts its records. */
 final class TopicRestore {
   private static final int IN_FLIGHT = 8;
-  private static final int BATCH_RECORDS = 500;
+  private static final int BATCH_RECORDS = 2_500;
   private static final int BATCH_BYTES = 512 << 10;
   /** A topic that was backed up without this setting has JSON keys. */
   private static final String KEY_FORMAT = "key.format";
@@ -194,9 +194,8 @@ final class TopicRestore {
    * offsets are correct only in that case.
    */
   private void verify(String topic, TopicContents contents) {
-    for (int partition = 0; partition < contents.partitionCount(); partition++) {
+    topics.offsets(topic, IntStream.range(0, contents.partitionCount())).forEach((partition, found) -> {
       long expected = contents.records(partition);
-      Offsets found = topics.offsets(topic, partition);
       String mismatch = "partition " + partition + " of topic " + topic + " starts at offset " + found.beginning()
           + " and ends at " + found.end() + ", but the backup has " + expected + " records for it";
       if (found.beginning() > 0 || found.end() < expected) {
@@ -206,7 +205,7 @@ final class TopicRestore {
         exact = false;
         console.printErr(mismatch + "; another client is producing to it, so groups may consume records twice");
       }
-    }
+    });
   }
 
   /** Returns false if a restored topic has records that are not from the backup. */

@@ -160,6 +160,11 @@ public final class ClusterClient {
     return call(Call.get(path, accept), true, limit);
   }
 
+  /** Same as {@link #read(String, String, Duration)}, but the response has only the status and the headers. */
+  public Reply head(String path, String accept, Duration limit) {
+    return call(new Call("HEAD", path, accept, "", new byte[0], Map.of(), true), true, limit);
+  }
+
   /** Sends a request that changes state. It is not retried elsewhere once a server may have received it. */
   public Reply write(String method, String path, Object body) {
     return write(method, path, body, timeout);

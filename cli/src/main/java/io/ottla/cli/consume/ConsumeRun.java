@@ -27,12 +27,10 @@ import org.jspecify.annotations.Nullable;
  */
 public final class ConsumeRun {
   private static final int PAGE_BYTES = 1 << 20;
-  /**
-   * The maximum number of concurrent fetches, which matters for topics with many partitions. The limit does not apply
-   * with {@code --follow}, where most fetches are waiting for new records and hold no data.
-   */
+  /** Bounds the memory for topics with many partitions. */
   private static final int MAX_CONCURRENT_PAGES = 8;
   private static final long POLL_MS = 10_000;
+  private static final long PAGE_WAIT_MS = 1_000;
   private static final Duration MARGIN = Duration.ofSeconds(10);
   private static final long RETRY_PAUSE_MS = 300;
   private static final int GONE = 410;
@@ -42,7 +40,7 @@ public final class ConsumeRun {
   private final Request request;
   private final RecordOutput output;
   private final HeldBackWatch watch;
-  private final Semaphore pages;
+  private final Semaphore pages = new Semaphore(MAX_CONCURRENT_PAGES, true);
   private final AtomicReference<@Nullable CommandFailure> failure = new AtomicReference<>();
   private final AtomicBoolean reportedWait = new AtomicBoolean();
   /**
@@ -77,11 +75,10 @@ public final class ConsumeRun {
     this.topics = new Topics(client);
     this.request = request;
     this.watch = new HeldBackWatch(console);
-    this.pages = new Semaphore(request.follow() ? Integer.MAX_VALUE : MAX_CONCURRENT_PAGES);
     this.output = new RecordOutput(console, request.max(), request.values(), textKeys);
   }
 
-  /** The offset range to read from one partition. With {@code --follow}, the end is unbounded. */
+  /** The offset range to read from one partition. With {@code --follow}, the run continues after the end. */
   private record Span(int partition, long start, long end, Optional<HeldBack> heldBack) {}
 
   /**
@@ -159,7 +156,7 @@ public final class ConsumeRun {
     Long requestedOffset = timeMs == null ? request.offset() : Long.valueOf(offsetAt(partition, timeMs));
     long end = request.uncommitted() ? offsets.highWatermark() : offsets.end();
     long start = requestedOffset != null ? requestedOffset : request.fromBeginning() ? offsets.beginning() : end;
-    return new Span(partition, start, request.follow() ? Long.MAX_VALUE : end,
+    return new Span(partition, start, end,
         request.uncommitted() ? Optional.empty() : HeldBack.of(request.topic(), partition, offsets));
   }
 
@@ -174,26 +171,59 @@ public final class ConsumeRun {
 
   private void read(Span span) {
     long next = span.start();
-    while (next < span.end() && !output.isOver()) {
-      pages.acquireUninterruptibly();
-      try {
-        next = page(span, next);
-      } finally {
-        pages.release();
-      }
+    while ((next < span.end() || request.follow()) && !output.isOver()) {
+      next = next < span.end() ? fullPage(span, next) : follow(span, next);
     }
   }
 
-  /** Fetches and prints one page, and returns the next offset to fetch. */
-  private long page(Span span, long offset) {
-    long wait = request.follow() ? POLL_MS : 1000;
-    String path = "/topics/" + ClusterClient.segment(request.topic()) + "/partitions/" + span.partition()
-        + "/records?offset=" + offset + "&timeout=" + wait + "&max_bytes=" + PAGE_BYTES
+  /**
+   * Waits for records, prints a page of them, and returns the next offset to fetch. All partitions can wait at the same
+   * time, because the response to HEAD has no body.
+   */
+  private long follow(Span span, long offset) {
+    Reply head;
+    try {
+      head = client.head(path(span, offset, POLL_MS, 1), request.format().mediaType(), MARGIN.plusMillis(POLL_MS));
+    } catch (ServerUnreachable e) {
+      pause("waiting for a broker: " + e.text());
+      return offset;
+    }
+    if (!head.ok()) {
+      // Only GET has the error's message. It takes no permit, so that a failed partition delays no other.
+      return page(span, offset, 1);
+    }
+    head.headers().firstValue("Topic-Id").ifPresent(id -> topicId = id);
+    if (head.headers().firstValueAsLong("Next-Offset").orElse(offset) > offset) {
+      return fullPage(span, offset);
+    }
+    if (!request.uncommitted()) {
+      checkHeldBack(span, head);
+    }
+    return offset;
+  }
+
+  private long fullPage(Span span, long offset) {
+    pages.acquireUninterruptibly();
+    try {
+      return page(span, offset, PAGE_BYTES);
+    } finally {
+      pages.release();
+    }
+  }
+
+  private String path(Span span, long offset, long waitMs, int maxBytes) {
+    return "/topics/" + ClusterClient.segment(request.topic()) + "/partitions/" + span.partition()
+        + "/records?offset=" + offset + "&timeout=" + waitMs + "&max_bytes=" + maxBytes
         + (request.uncommitted() ? "&isolation=read_uncommitted" : "") + ReplicaOption.query(request.nearest())
         + (topicId.isEmpty() ? "" : "&topic_id=" + topicId);
+  }
+
+  /** Fetches and prints one page, and returns the next offset to fetch. */
+  private long page(Span span, long offset, int maxBytes) {
     Reply reply;
     try {
-      reply = client.read(path, request.format().mediaType(), MARGIN.plusMillis(wait));
+      reply = client.read(path(span, offset, PAGE_WAIT_MS, maxBytes), request.format().mediaType(),
+          MARGIN.plusMillis(PAGE_WAIT_MS));
     } catch (ServerUnreachable e) {
       if (!request.follow())
         throw e;
@@ -207,11 +237,7 @@ public final class ConsumeRun {
       return offset;
     }
     ClusterClient.checked(reply).headers().firstValue("Topic-Id").ifPresent(id -> topicId = id);
-    long next = print(span, offset, reply);
-    if (request.follow() && !request.uncommitted() && next == offset) {
-      checkHeldBack(span, reply);
-    }
-    return next;
+    return print(span, offset, reply);
   }
 
   private void checkHeldBack(Span span, Reply emptyPage) {
@@ -231,10 +257,12 @@ public final class ConsumeRun {
 
   private long print(Span span, long offset, Reply reply) {
     long next = offset;
+    List<FetchedRecord> records = request.format().records(reply);
     synchronized (output) {
-      for (FetchedRecord entry : request.format().records(reply)) {
+      for (FetchedRecord entry : records) {
         next = entry.offset() + 1;
-        if (next > span.end() || (selection.includes(span.partition(), entry.offset()) && !output.print(entry)))
+        boolean isPastEnd = next > span.end() && !request.follow();
+        if (isPastEnd || (selection.includes(span.partition(), entry.offset()) && !output.print(entry)))
           break;
       }
       output.flush();

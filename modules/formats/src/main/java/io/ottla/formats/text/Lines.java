@@ -68,11 +68,11 @@ public final class Lines {
   }
 
   private int indexOfEnd() {
-    for (int i = position; i < limit; i++) {
-      if (buffer[i] == '\n' || (carriageReturnEnds && buffer[i] == '\r'))
-        return i;
+    int at = ByteScan.control(buffer, position, limit);
+    while (at < limit && buffer[at] != '\n' && !(carriageReturnEnds && buffer[at] == '\r')) {
+      at = ByteScan.control(buffer, at + 1, limit);
     }
-    return -1;
+    return at < limit ? at : -1;
   }
 
   private byte[] counted(@Nullable ByteArrayOutputStream start, byte[] rest) {
