@@ -34,7 +34,6 @@ import org.springframework.http.ResponseEntity;
 import org.springframework.web.reactive.function.client.WebClient;
 import reactor.core.publisher.Flux;
 import reactor.core.publisher.Mono;
-import reactor.netty.http.HttpProtocol;
 import reactor.netty.http.client.HttpClient;
 import reactor.netty.resources.ConnectionProvider;
 import reactor.netty.resources.LoopResources;
@@ -100,7 +99,7 @@ public final class PeerClient implements AutoCloseable {
     this.faults = faults;
     this.encrypted = credentials.tls() != null;
     this.connections = pool(trafficClass + "-" + host + "-" + port, maxConnections, credentials.tls());
-    HttpClient http = HttpClient.create(connections).protocol(HttpProtocol.HTTP11).runOn(loops)
+    HttpClient http = HttpClient.create(connections).runOn(loops)
         .resolver(HostNames.RESOLVER).disableRetry(true)
         .keepAlive(true).followRedirect(false).option(ChannelOption.CONNECT_TIMEOUT_MILLIS, CONNECT_TIMEOUT_MS)
         .option(ChannelOption.TCP_NODELAY, true);
