@@ -11,7 +11,9 @@ import io.ottla.common.record.BatchFormat;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.Collection;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.OptionalLong;
 import java.util.UUID;
 import org.jspecify.annotations.Nullable;
@@ -310,6 +312,26 @@ public enum ReplicaBug {
         @Override
         boolean isAwaited(long fetchSeq, LeaderResponse push) {
           return true;
+        }
+      };
+    }
+  },
+
+  /** A follower counts as in sync while it is sent all records, although its flush hangs (P53). */
+  PUSHED_RECORDS_COUNT_AS_CAUGHT_UP {
+    @Override
+    LeaderReplica leader(ReplicaContext context, PartitionView view, long nowMs) {
+      return new LagCheckedLeader(context, view, nowMs) {
+        private final Map<Integer, Boolean> getsPushes = new HashMap<>();
+
+        @Override
+        public boolean mayPush(FollowerFetch fetch) {
+          return getsPushes.compute(fetch.brokerId(), (_, _) -> super.mayPush(fetch));
+        }
+
+        @Override
+        boolean lagsUnchecked(int member, long now) {
+          return !getsPushes.getOrDefault(member, false) && super.lagsUnchecked(member, now);
         }
       };
     }

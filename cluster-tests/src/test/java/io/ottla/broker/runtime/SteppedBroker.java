@@ -89,12 +89,13 @@ public final class SteppedBroker {
    * What it is made of.
    *
    * @param followersForce whether followers force what they append before they fetch again
+   * @param responseBytes the size limit of a fetch response, which is also the window of the pushes
    * @param dir its only log directory
    * @param reports sends a report to the leader with the given id
    */
   public record Parts(LogDir dir, LogConfig logs, NodeConfig config, BrokerSession session,
       BrokerClock clock, RandomSource random, Timer timer, Replicas replicas,
-      boolean followersForce, ObjIntConsumer<Report> reports, Consumer<Throwable> fatal) {}
+      boolean followersForce, int responseBytes, ObjIntConsumer<Report> reports, Consumer<Throwable> fatal) {}
 
   /** Replicas that act on nothing before the metadata holds their broker's registration. */
   public SteppedBroker(Parts parts) {
@@ -103,7 +104,7 @@ public final class SteppedBroker {
     this.session = parts.session();
     this.clock = parts.clock();
     NodeConfig.BrokerSettings settings = parts.config().broker();
-    FetchSettings fetching = new FetchSettings(0, settings.fetchMaxBytes(), settings.fetchResponseMaxBytes(),
+    FetchSettings fetching = new FetchSettings(0, settings.fetchMaxBytes(), parts.responseBytes(),
         parts.followersForce(), false, 1 + session.brokerId() % 2);
     this.fetchers = new Fetchers(new FetchServices(clock, session, fetching, new Leaders(parts.reports()),
         leader -> Optional.of(new Endpoint(Endpoint.INTERNAL, "sim", leader)), new AtomicLong(), parts.fatal(),

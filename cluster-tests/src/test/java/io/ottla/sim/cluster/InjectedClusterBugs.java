@@ -125,6 +125,13 @@ final class InjectedClusterBugs {
       FetchRequest counted(FetchRequest request, FetchRequest newest) {
         return request.requestSeq() == newest.requestSeq() ? request : OlderFetch.asIfNew(request, newest);
       }
+    }), Named.of("PUSHES_HAVE_NO_WINDOW", new Production() {
+      @Override
+      FetchRequest counted(FetchRequest request, FetchRequest newest) {
+        return new FetchRequest(request.clusterId(), request.brokerId(), request.brokerEpoch(), request.requestSeq(),
+            request.maxWaitMs(), request.minBytes(), Integer.MAX_VALUE, request.partitions(), request.session(),
+            request.copyBytes(), request.declinesConsumers());
+      }
     }), Named.of("REQUESTS_ARE_SERVED_AGAIN_AFTER_A_RECONNECT", new Production() {
       @Override
       boolean repeatsAfterReconnect() {

@@ -5,7 +5,7 @@ import io.ottla.broker.lifecycle.BrokerClock;
 import io.ottla.broker.lifecycle.DirectoryState;
 import io.ottla.broker.log.MemoryDisk;
 import io.ottla.broker.log.UnflushedTailPolicy;
-import io.ottla.broker.replica.PartitionReplica;
+import io.ottla.broker.replica.LagCheckedLeader;
 import io.ottla.broker.runtime.SteppedBroker;
 import io.ottla.common.metadata.json.ImageFile;
 import io.ottla.common.random.RandomSource;
@@ -31,7 +31,7 @@ class Production {
 
   /** The cores of a broker's replicas. */
   SteppedBroker.Replicas replicas(SimCluster cluster, int brokerId) {
-    return (id, log, highWatermark, settings, alarms) -> new PartitionReplica(id, log, highWatermark, settings,
+    return (id, log, highWatermark, settings, alarms) -> LagCheckedLeader.replica(id, log, highWatermark, settings,
         (kind, detail) -> cluster.checker().alarm(brokerId, kind, detail));
   }
 

@@ -23,13 +23,17 @@ import org.jspecify.annotations.Nullable;
  * Carries the pushes and reports in their production encoding. The network delays, drops, duplicates and reorders them.
  * During the faults, old messages also arrive again at the worst time: a push when the follower's log ends at its
  * offset, and a report at any leader that has just got a fetch. A fifth of the runs has no pushes, as at level 5.
+ * In a quarter, the window and the fetch responses hold only a few batches.
  */
 final class Pushes {
   private static final int KEPT_MESSAGES = 32;
+  private static final int SMALL_WINDOW_BYTES = 600;
+  private static final int LARGE_WINDOW_BYTES = 32 << 20;
 
   private final SimCluster cluster;
   private final SeededRandom random;
   private final boolean enabled;
+  private final PushWindows windows;
   private final Map<List<Integer>, Link> links = new HashMap<>();
   /** The newest messages of each follower. */
   private final Map<Integer, Deque<Push>> oldPushes = new HashMap<>();
@@ -40,6 +44,11 @@ final class Pushes {
     this.cluster = cluster;
     this.random = random;
     this.enabled = random.chance(0.8);
+    this.windows = new PushWindows(random.split("window").chance(0.25) ? SMALL_WINDOW_BYTES : LARGE_WINDOW_BYTES);
+  }
+
+  int windowBytes() {
+    return windows.bytes();
   }
 
   long reports() {
@@ -60,6 +69,7 @@ final class Pushes {
 
     @Override
     public void send(Push push, Runnable done) {
+      windows.onPush(follower.id(), push);
       long number = sent++;
       inFlight.put(number, push);
       keep(oldPushes, follower.id(), push);
@@ -87,6 +97,7 @@ final class Pushes {
     if (!enabled) {
       return null;
     }
+    windows.onFetch(leader.id(), request);
     Deque<Report> old = oldReports.get(request.brokerId());
     if (old != null && !cluster.healed() && !request.partitions().isEmpty() && random.chance(0.2)) {
       Report report = List.copyOf(old).get(random.nextInt(old.size()));
@@ -115,6 +126,7 @@ final class Pushes {
 
   void report(SimBroker follower, int leaderId, Report report) {
     reports++;
+    windows.onReport(leaderId, report);
     keep(oldReports, follower.id(), report);
     SimBroker leader = cluster.broker(leaderId);
     cluster.calls().network().send(follower.address(), leader.address(), () -> deliver(leader, report));

@@ -214,7 +214,8 @@ final class SimBroker extends SimProcess {
     SteppedBroker.Parts parts = new SteppedBroker.Parts(
         new LogDir("disk", disk.directoryId(), store, record, found), logs, config, session.session(), clock,
         own, this::timer, cluster.production().replicas(cluster, id),
-        cluster.production().followersForce(), (sent, leader) -> cluster.pushes().report(this, leader, sent),
+        cluster.production().followersForce(), cluster.pushes().windowBytes(),
+        (sent, leader) -> cluster.pushes().report(this, leader, sent),
         this::fail);
     register(now, parts);
   }

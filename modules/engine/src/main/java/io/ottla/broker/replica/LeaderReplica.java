@@ -500,7 +500,8 @@ public non-sealed class LeaderReplica implements ReplicaRole {
     return progress == null ? brokers.brokerEpoch(member) : progress.brokerEpoch();
   }
 
-  private boolean lags(int member, long nowMs) {
+  /** Tests override this method to check it, and to inject a bug. */
+  boolean lags(int member, long nowMs) {
     FollowerProgress progress = followers.get(member);
     if (progress == null) {
       return nowMs - Math.max(electedAtMs, lastStallEndMs) > context.settings().lagMaxMs();
