@@ -17,8 +17,12 @@ import java.util.UUID;
 final class PushWindows {
   private final int bytes;
   private final Map<Route, Unreported> unreported = new HashMap<>();
+  /** A report also confirms the pushes that a duplicate of its fetch starts again. */
+  private final Map<Fetch, Long> reported = new HashMap<>();
 
   private record Route(int leader, int follower, UUID topicId, int partition) {}
+
+  private record Fetch(Route route, long seq) {}
 
   private record Unreported(long fetchSeq, NavigableMap<Long, Integer> bytesByOffset) {}
 
@@ -37,11 +41,12 @@ final class PushWindows {
 
   void onPush(int follower, Push push) {
     for (Push.Partition part : push.partitions()) {
-      NavigableMap<Long, Integer> sent = unreported
-          .compute(new Route(push.leaderId(), follower, part.topicId(), part.partition()),
-              (_, known) -> known != null && known.fetchSeq() == part.fetchSeq() ? known
-                  : new Unreported(part.fetchSeq(), new TreeMap<>()))
+      Route route = new Route(push.leaderId(), follower, part.topicId(), part.partition());
+      NavigableMap<Long, Integer> sent = unreported.compute(route,
+          (_, known) -> known != null && known.fetchSeq() == part.fetchSeq() ? known
+              : new Unreported(part.fetchSeq(), new TreeMap<>()))
           .bytesByOffset();
+      sent.headMap(reported.getOrDefault(new Fetch(route, part.fetchSeq()), 0L)).clear();
       int total = sent.values().stream().mapToInt(Integer::intValue).sum();
       if (total >= bytes) {
         throw new InvariantViolation("P52", "broker " + push.leaderId() + " pushes to broker " + follower
@@ -53,10 +58,8 @@ final class PushWindows {
 
   void onReport(int leader, Report report) {
     for (Report.Partition part : report.partitions()) {
-      Unreported known = unreported.get(new Route(leader, report.brokerId(), part.topicId(), part.partition()));
-      if (known != null) {
-        known.bytesByOffset().headMap(part.durableOffset()).clear();
-      }
+      Route route = new Route(leader, report.brokerId(), part.topicId(), part.partition());
+      reported.merge(new Fetch(route, part.fetchSeq()), part.durableOffset(), Math::max);
     }
   }
 }
