@@ -80,6 +80,32 @@ class ConsumeGroupIT {
         first.clientUrl()))).isEmpty();
   }
 
+  @Test
+  void withoutAGroupEachOffsetIsPrintedOnceAlthoughItsBrokerDies() throws IOException {
+    Node first = cluster.brokers().getFirst();
+    assertThat(cluster.api(first).createTopic(TOPIC, PARTITIONS, 3, LIMIT).kind())
+        .isEqualTo(TopicOutcome.Kind.ACKNOWLEDGED);
+    write(first);
+    Path output = directory.resolve("output");
+    String servers = first.clientUrl() + "," + cluster.brokers().getLast().clientUrl();
+    Process consumer = Ottla.command(List.of("consume", TOPIC, "--from-beginning", "--follow", "--server", servers))
+        .redirectOutput(output.toFile()).redirectError(directory.resolve("errors").toFile()).start();
+    try {
+      awaitPrinted(output);
+      write(first);
+      awaitPrinted(output);
+      first.signalKill();
+      write(cluster.brokers().getLast());
+      awaitPrinted(output);
+    } finally {
+      consumer.destroyForcibly();
+    }
+    Map<Integer, Long> counts = new HashMap<>();
+    for (JsonNode one : records(output)) {
+      assertThat(one.path("offset").asLong()).isEqualTo(counts.merge(one.path("partition").asInt(), 1L, Long::sum) - 1);
+    }
+  }
+
   /** Writes some records, each until it is acknowledged. */
   private void write(Node broker) {
     for (int i = 0; i < ROUND; i++) {

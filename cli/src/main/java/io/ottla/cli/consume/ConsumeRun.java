@@ -171,8 +171,13 @@ public final class ConsumeRun {
 
   private void read(Span span) {
     long next = span.start();
+    boolean stuck = false;
     while ((next < span.end() || request.follow()) && !output.isOver()) {
-      next = next < span.end() ? fullPage(span, next) : follow(span, next);
+      long offset = next;
+      // A partition without a leader waits like one without records, so that it does not keep taking permits.
+      boolean waits = request.follow() && (stuck || offset >= span.end());
+      next = waits ? follow(span, offset) : fullPage(span, offset, PAGE_WAIT_MS);
+      stuck = next == offset;
     }
   }
 
@@ -190,11 +195,11 @@ public final class ConsumeRun {
     }
     if (!head.ok()) {
       // Only GET has the error's message. It takes no permit, so that a failed partition delays no other.
-      return page(span, offset, 1);
+      return page(span, offset, PAGE_WAIT_MS, 1);
     }
     head.headers().firstValue("Topic-Id").ifPresent(id -> topicId = id);
-    if (head.headers().firstValueAsLong("Next-Offset").orElse(offset) > offset) {
-      return fullPage(span, offset);
+    if (head.headers().firstValueAsLong("Next-Offset").orElse(Long.MAX_VALUE) > offset) {
+      return fullPage(span, offset, 0); // the page is empty if the new offsets are markers or aborted records
     }
     if (!request.uncommitted()) {
       checkHeldBack(span, head);
@@ -202,10 +207,10 @@ public final class ConsumeRun {
     return offset;
   }
 
-  private long fullPage(Span span, long offset) {
+  private long fullPage(Span span, long offset, long waitMs) {
     pages.acquireUninterruptibly();
     try {
-      return page(span, offset, PAGE_BYTES);
+      return page(span, offset, waitMs, PAGE_BYTES);
     } finally {
       pages.release();
     }
@@ -219,11 +224,11 @@ public final class ConsumeRun {
   }
 
   /** Fetches and prints one page, and returns the next offset to fetch. */
-  private long page(Span span, long offset, int maxBytes) {
+  private long page(Span span, long offset, long waitMs, int maxBytes) {
     Reply reply;
     try {
-      reply = client.read(path(span, offset, PAGE_WAIT_MS, maxBytes), request.format().mediaType(),
-          MARGIN.plusMillis(PAGE_WAIT_MS));
+      reply = client.read(path(span, offset, waitMs, maxBytes), request.format().mediaType(),
+          MARGIN.plusMillis(waitMs));
     } catch (ServerUnreachable e) {
       if (!request.follow())
         throw e;
@@ -257,9 +262,8 @@ public final class ConsumeRun {
 
   private long print(Span span, long offset, Reply reply) {
     long next = offset;
-    List<FetchedRecord> records = request.format().records(reply);
-    synchronized (output) {
-      for (FetchedRecord entry : records) {
+    synchronized (output) { // also for parsing, because parsed small records need many times the memory of their page
+      for (FetchedRecord entry : request.format().records(reply)) {
         next = entry.offset() + 1;
         boolean isPastEnd = next > span.end() && !request.follow();
         if (isPastEnd || (selection.includes(span.partition(), entry.offset()) && !output.print(entry)))
