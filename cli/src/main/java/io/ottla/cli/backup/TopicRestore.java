@@ -31,7 +31,7 @@ import tools.jackson.databind.JsonNode;
 /** Restores one topic at a time: creates it, and then loads and counts its records. */
 final class TopicRestore {
   private static final int IN_FLIGHT = 8;
-  private static final int BATCH_RECORDS = 2_500;
+  private static final int BATCH_RECORDS = 500;
   private static final int BATCH_BYTES = 512 << 10;
   /** A topic that was backed up without this setting has JSON keys. */
   private static final String KEY_FORMAT = "key.format";

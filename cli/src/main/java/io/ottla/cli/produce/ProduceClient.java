@@ -11,7 +11,6 @@ import io.ottla.cli.terminal.Json;
 import java.io.ByteArrayOutputStream;
 import java.time.Duration;
 import java.util.ArrayList;
-import java.util.Base64;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -285,8 +284,7 @@ final class ProduceClient {
     if (bytes == null) {
       json.writeNull();
     } else {
-      byte[] base64 = Base64.getEncoder().encode(bytes); // much faster than Jackson's encoder
-      json.writeRawUTF8String(base64, 0, base64.length);
+      json.writeBinary(bytes);
     }
   }
 }

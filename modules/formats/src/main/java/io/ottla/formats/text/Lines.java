@@ -68,11 +68,11 @@ public final class Lines {
   }
 
   private int indexOfEnd() {
-    int at = ByteScan.control(buffer, position, limit);
-    while (at < limit && buffer[at] != '\n' && !(carriageReturnEnds && buffer[at] == '\r')) {
-      at = ByteScan.control(buffer, at + 1, limit);
+    for (int i = position; i < limit; i++) {
+      if (buffer[i] == '\n' || (carriageReturnEnds && buffer[i] == '\r'))
+        return i;
     }
-    return at < limit ? at : -1;
+    return -1;
   }
 
   private byte[] counted(@Nullable ByteArrayOutputStream start, byte[] rest) {
